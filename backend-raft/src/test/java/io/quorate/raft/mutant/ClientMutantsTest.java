@@ -30,12 +30,16 @@ final class ClientMutantsTest implements MutantSuite {
                 "call.unresolvedSends == 0 || ++call.rejections >= replicas",
                 "++call.rejections > 0")
             .replace(
-                "PendingSessionCommand",
+                "PendingCall",
                 "ClientErrorMapper.afterUnansweredAttempt(refusal)",
                 "ClientErrorMapper.ofCommand(refusal)")
             .failsSeeds(MutantSimulations.RANDOM_FAULTS, 4, 1_000, APPLIED),
         named("fail an idempotent command after one rejection")
-            .replace("RetryingCall", "notApplied && unresolved > 0;", "false;")
+            .replace(
+                "RetryingCall",
+                "failure = errorOf(refusal);",
+                "failure = kind == CallKind.COMMAND ? ClientErrorMapper.ofCommand(refusal) :"
+                    + " errorOf(refusal);")
             .failsSeeds(MutantSimulations.RANDOM_FAULTS, 19, 1_000, APPLIED),
         // Another client can resubmit the command with its retry ticket.
         named("report a command with a ticket as not applied")
@@ -147,7 +151,7 @@ final class ClientMutantsTest implements MutantSuite {
                 "damagedLeaderWithoutASuccessorCampaignsPromptly",
                 "it leads again"),
         named("retry submitAs")
-            .replace("LogClient", "RetryingCall.Kind.COMMAND_ONCE", "RetryingCall.Kind.COMMAND")
+            .replace("LogClient", "CallKind.COMMAND_ONCE", "CallKind.COMMAND")
             .failsSeeds(MutantSimulations.RANDOM_FAULTS, 4, 1_000, ""),
         named("do not report missing events after loading a snapshot")
             .replace("EventRingBuffer", "droppedThrough = lastDropped;", "")

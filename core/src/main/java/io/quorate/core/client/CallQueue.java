@@ -12,8 +12,10 @@ import org.jspecify.annotations.Nullable;
  * a session. Thread-safe; it takes no other lock.
  */
 final class CallQueue {
-  private enum State {
+  /** The place of a call in the queue. */
+  enum State {
     NEW,
+    WAITING_UNSENT,
     WAITING,
     ACTIVE,
     ENDED
@@ -22,8 +24,8 @@ final class CallQueue {
   private final long attemptNanos;
   private final CongestionWindow window = new CongestionWindow();
   private final LoadShedder shedder = new LoadShedder(new Backlog.Totals(), Integer.MAX_VALUE);
-  private final PriorityQueue<Place> waiting =
-      new PriorityQueue<>((a, b) -> Long.compare(a.call.deadlineNanos(), b.call.deadlineNanos()));
+  private final PriorityQueue<RetryingCall<?>> waiting =
+      new PriorityQueue<>((a, b) -> Long.compare(a.deadlineNanos, b.deadlineNanos));
   private int pending;
   private int active;
   private @Nullable Refusal lastRefusal;
@@ -36,24 +38,13 @@ final class CallQueue {
     this.attemptNanos = attemptNanos;
   }
 
-  /** The state of one call, which is guarded by the queue. */
-  static final class Place {
-    private final RetryingCall<?> call;
-    private State state = State.NEW;
-    private boolean sent;
-
-    Place(RetryingCall<?> call) {
-      this.call = call;
-    }
-  }
-
   synchronized boolean admits(long timeoutNanos, long nowNanos) {
     return shedder.admits(pending, timeoutNanos, nowNanos);
   }
 
   /** Adds a call. Returns true if the caller must send it, or false if it waits. */
-  synchronized boolean enter(Place place, long nowNanos) {
-    if (place.state != State.NEW) {
+  synchronized boolean enter(RetryingCall<?> call, long nowNanos) {
+    if (call.place != State.NEW) {
       return false;
     }
     shedder.onCalls(1, pending, nowNanos);
@@ -62,43 +53,43 @@ final class CallQueue {
     // for example because it frees space on a full disk.
     if ((waiting.isEmpty() && window.allowsMoreThan(active))
         || nowNanos - resultNanos > attemptNanos) {
-      activate(place);
+      activate(call);
       return true;
     }
-    hold(place);
+    hold(call);
     return false;
   }
 
   /** Handles a refusal. Returns true if the call now waits here instead of retrying by itself. */
-  synchronized boolean onOverloaded(Place place, Refusal refusal, long nowNanos) {
+  synchronized boolean onOverloaded(RetryingCall<?> call, Refusal refusal, long nowNanos) {
     lastRefusal = refusal;
     window.shrinkTo(active - 1, nowNanos);
-    if (place.state != State.ACTIVE || active == 1) {
+    if (call.place != State.ACTIVE || active == 1) {
       return false;
     }
     active--;
-    hold(place);
+    hold(call);
     return true;
   }
 
   /** Removes a successful call. Returns true if other calls are waiting. */
-  synchronized boolean onResult(Place place, long sentNanos, long nowNanos) {
+  synchronized boolean onResult(RetryingCall<?> call, long sentNanos, long nowNanos) {
     resultNanos = nowNanos;
     resultSentNanos = sentNanos;
     window.onResult(nowNanos);
     shedder.onResult(pending, nowNanos);
-    return leave(place);
+    return leave(call);
   }
 
   /** Removes a call if it is still present. Returns true if other calls are waiting. */
-  synchronized boolean leave(Place place) {
-    if (place.state == State.ACTIVE) {
+  synchronized boolean leave(RetryingCall<?> call) {
+    if (call.place == State.ACTIVE) {
       active--;
     }
-    if (place.state == State.ACTIVE || place.state == State.WAITING) {
+    if (call.place != State.NEW && call.place != State.ENDED) {
       pending--;
     }
-    place.state = State.ENDED;
+    call.place = State.ENDED;
     return !waiting.isEmpty();
   }
 
@@ -115,34 +106,32 @@ final class CallQueue {
   /** Moves the calls that may be sent now to a list. */
   synchronized void release(List<RetryingCall<?>> due) {
     if (window.takeStall()) {
-      for (Place place : waiting) {
-        if (!place.sent) {
-          release(place, due);
+      for (RetryingCall<?> call : waiting) {
+        if (call.place == State.WAITING_UNSENT) {
+          activate(call);
+          due.add(call);
         }
       }
-      waiting.removeIf(place -> place.state != State.WAITING);
+      waiting.removeIf(call -> call.place != State.WAITING);
     }
+    // A call that has ended or was cancelled needs no place in the window.
     while (!waiting.isEmpty()
-        && (window.allowsMoreThan(active) || waiting.peek().state == State.ENDED)) {
-      release(waiting.remove(), due);
+        && (window.allowsMoreThan(active) || waiting.peek().future.hasOutcome())) {
+      RetryingCall<?> call = waiting.remove();
+      if (call.place != State.ENDED) {
+        activate(call);
+        due.add(call);
+      }
     }
   }
 
-  private void release(Place place, List<RetryingCall<?>> due) {
-    if (place.state == State.WAITING) {
-      activate(place);
-      due.add(place.call);
-    }
-  }
-
-  private void activate(Place place) {
-    place.state = State.ACTIVE;
-    place.sent = true;
+  private void activate(RetryingCall<?> call) {
+    call.place = State.ACTIVE;
     active++;
   }
 
-  private void hold(Place place) {
-    place.state = State.WAITING;
-    waiting.add(place);
+  private void hold(RetryingCall<?> call) {
+    call.place = call.place == State.NEW ? State.WAITING_UNSENT : State.WAITING;
+    waiting.add(call);
   }
 }

@@ -6,35 +6,28 @@ import io.quorate.api.NodeId;
 import io.quorate.api.Receipt;
 import io.quorate.core.port.Clock;
 import io.quorate.core.time.Backoff;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Sends, retries and times out a client's {@link RetryingCall}s. Thread-safe. */
+/**
+ * Starts a client's {@link RetryingCall}s, and holds what they share with its sessions.
+ * Thread-safe.
+ */
 final class CallScheduler {
-  private static final long TIMEOUT_CHECK_NANOS = 50_000_000;
-
-  /**
-   * The minimum queue size at which completed calls are purged. The threshold grows to twice the
-   * number of pending calls.
-   */
-  private static final int PURGE_THRESHOLD = 64;
-
-  private record Retry(long dueNanos, long retrySequence, RetryingCall<?> call) {}
-
-  private record PendingAttempt(RetryingCall<?> call, long attempt, long dueNanos) {}
+  private record Abandoned(RetryingCall<?> call, long dueNanos) {}
 
   private final Clock clock;
   private final ClientOptions options;
   private final long timeoutNanos;
   private final RandomGenerator random;
   private final Runnable wake;
+  private final ClientTimer timer;
   private final ClientRouter router;
   private final WatchPositions positions;
   private final ReentryCheck reentry;
@@ -42,27 +35,12 @@ final class CallScheduler {
   private final CallQueue leaderReads;
   private final CallQueue replicaReads;
   private final Backlog.Totals sessionTotals = new Backlog.Totals();
-  private final Object lock = new Object();
-  private final PriorityQueue<Retry> retries =
-      new PriorityQueue<>((a, b) ->
-          a.dueNanos != b.dueNanos
-              ? Long.compare(a.dueNanos, b.dueNanos)
-              : Long.compare(a.retrySequence, b.retrySequence));
-  private final ArrayDeque<PendingAttempt> pendingAttempts = new ArrayDeque<>();
-
-  /** Calls ordered by deadline. Completed ones are removed lazily. */
-  private final PriorityQueue<RetryingCall<?>> pendingCalls =
-      new PriorityQueue<>((a, b) -> Long.compare(a.deadlineNanos(), b.deadlineNanos()));
 
   /**
    * An attempt whose call ended first. It still times out, because calls with a timeout below the
    * attempt timeout would otherwise never leave a hung replica. One at a time is enough.
    */
-  private @Nullable PendingAttempt abandoned;
-
-  private int purgeThreshold = PURGE_THRESHOLD;
-  private long retrySequence;
-  private volatile @Nullable String closedReason;
+  private final AtomicReference<@Nullable Abandoned> abandoned = new AtomicReference<>();
 
   CallScheduler(
       GatewayDirectory directory,
@@ -75,51 +53,50 @@ final class CallScheduler {
     this.timeoutNanos = LogClient.toCappedNanos(options.timeout());
     this.random = random;
     this.wake = wake;
+    this.timer = new ClientTimer(wake);
     this.positions = new WatchPositions(directory);
     this.reentry = new ReentryCheck(directory);
     this.commands = new CallQueue(attemptTimeoutNanos());
     this.leaderReads = new CallQueue(attemptTimeoutNanos());
     this.replicaReads = new CallQueue(attemptTimeoutNanos());
-    this.router = new ClientRouter(directory, random, probeDelayNanos(), this::redirectCalls);
+    this.router = new ClientRouter(directory, random, probeDelayNanos(), this::onLeaderReplaced);
   }
 
-  /** Starts a call, and returns the given future. */
+  private void onLeaderReplaced(NodeId unresponsive) {
+    timer.tasks().forEach(task -> task.onLeaderReplaced(unresponsive));
+  }
+
+  /** Starts a call that never waits in the client, and returns the given future. */
   <T> CompletableFuture<T> call(
       RetryingCall.Request request,
-      RetryingCall.Kind kind,
+      CallKind kind,
       Function<Receipt, T> result,
       ResponseFuture<T> future,
       long nanos) {
-    long now = clock.monotonicNanos();
-    start(new RetryingCall<>(this, request, kind, result, future, now + nanos, newBackoff()), now);
-    return future;
+    long now = nowNanos();
+    return new RetryingCall<>(this, request, kind, result, future, now + nanos)
+        .start(null, null, now);
   }
 
-  /** Starts a session or admin request of the application. */
+  /** Starts an admin request of the application. */
   <T> CompletableFuture<T> request(
-      RetryingCall.Request request,
-      RetryingCall.Kind kind,
-      Function<Receipt, T> result,
-      ResponseFuture<T> future,
-      long nanos) {
-    return reentry.ifAllowed(() -> call(request, kind, result, future, nanos));
+      RetryingCall.Request request, CallKind kind, Function<Receipt, T> result) {
+    return reentry.ifAllowed(
+        () -> call(request, kind, result, new ResponseFuture<>(options.callbacks()), timeoutNanos));
   }
 
   /**
    * Starts a command or read of the application, which waits or fails if the group is overloaded.
    */
   <T> CompletableFuture<T> callThrottled(
-      RetryingCall.Request request,
-      RetryingCall.Kind kind,
-      Function<Receipt, T> result,
-      long nanos) {
+      RetryingCall.Request request, CallKind kind, Function<Receipt, T> result, long nanos) {
     return reentry.ifAllowed(
         () -> callThrottled(request, kind, result, options.callbacks(), null, nanos));
   }
 
   <T> CompletableFuture<T> callThrottled(
       RetryingCall.Request request,
-      RetryingCall.Kind kind,
+      CallKind kind,
       Function<Receipt, T> result,
       Executor callbacks,
       @Nullable NodeId firstTarget,
@@ -134,123 +111,46 @@ final class CallScheduler {
     if (!queue.admits(nanos, now)) {
       return CompletableFuture.failedFuture(LoadShedder.error());
     }
-    var future = new ResponseFuture<T>(callbacks);
-    var call = new RetryingCall<>(this, request, kind, result, future, now + nanos, newBackoff());
-    call.throttleWith(queue);
-    if (firstTarget != null && router.nodes().contains(firstTarget)) {
-      call.sendFirstTo(firstTarget);
+    boolean known = firstTarget != null && router.nodes().contains(firstTarget);
+    return new RetryingCall<>(
+            this, request, kind, result, new ResponseFuture<>(callbacks), now + nanos)
+        .start(queue, known ? firstTarget : null, now);
+  }
+
+  /** Runs the timer, and sends the calls that no longer have to wait. Returns when to run again. */
+  long turn(long nowNanos) {
+    timer.run(nowNanos);
+    List<RetryingCall<?>> released = new ArrayList<>();
+    commands.release(released);
+    leaderReads.release(released);
+    replicaReads.release(released);
+    released.forEach(call -> call.resume(nowNanos));
+    return timer.plan(nowNanos);
+  }
+
+  void onAbandoned(RetryingCall<?> call, long dueNanos) {
+    abandoned.compareAndSet(null, new Abandoned(call, dueNanos));
+  }
+
+  /** Called before a call starts, which should then avoid a replica that has hung. */
+  void checkAbandonedCall(long nowNanos) {
+    Abandoned due = abandoned.get();
+    if (due != null && due.dueNanos <= nowNanos) {
+      abandoned.set(null);
+      due.call.failOverIfUnanswered(nowNanos);
     }
-    start(call, now);
-    return future;
   }
 
   long nowNanos() {
     return clock.monotonicNanos();
   }
 
-  void start(RetryingCall<?> call, long nowNanos) {
-    String reason;
-    PendingAttempt due = null;
-    synchronized (lock) {
-      if (abandoned != null && abandoned.dueNanos <= nowNanos) {
-        due = abandoned;
-        abandoned = null;
-      }
-      reason = closedReason;
-      if (reason == null) {
-        if (pendingCalls.size() >= purgeThreshold) {
-          pendingCalls.removeIf(RetryingCall::releaseIfDone);
-          purgeThreshold = Math.max(PURGE_THRESHOLD, pendingCalls.size() * 2);
-        }
-        pendingCalls.add(call);
-      }
-    }
-    if (reason != null) {
-      call.rejectAsClosed(reason);
-      return;
-    }
-    if (due != null) {
-      due.call.failOverIfUnanswered(nowNanos);
-    }
-    call.start(nowNanos);
-    if (call.deadlineNanos() - nowNanos < TIMEOUT_CHECK_NANOS) {
-      wake();
-    }
+  ClientOptions options() {
+    return options;
   }
 
-  void retryDueCalls(long nowNanos) {
-    List<RetryingCall<?>> due = new ArrayList<>();
-    List<PendingAttempt> unresponsive = new ArrayList<>();
-    synchronized (lock) {
-      while (!retries.isEmpty() && retries.peek().dueNanos <= nowNanos) {
-        due.add(retries.remove().call);
-      }
-      while (!pendingAttempts.isEmpty() && pendingAttempts.peek().dueNanos <= nowNanos) {
-        unresponsive.add(pendingAttempts.remove());
-      }
-    }
-    for (PendingAttempt each : unresponsive) {
-      if (each.call.isQueuedAtReplica(each.attempt, nowNanos)) {
-        trackAttempt(each.call, each.attempt, nowNanos);
-      } else if (!each.call.releaseIfDone()) {
-        each.call.onAttemptTimeout(each.attempt);
-      } else {
-        rememberIfAbandoned(each);
-      }
-    }
-    commands.release(due);
-    leaderReads.release(due);
-    replicaReads.release(due);
-    for (RetryingCall<?> call : due) {
-      if (!call.expire(nowNanos)) {
-        call.send(nowNanos);
-      }
-    }
-  }
-
-  /** Fails the calls that have timed out. Returns when the timers must run again. */
-  long expireCalls(long nowNanos) {
-    List<RetryingCall<?>> late = new ArrayList<>();
-    long next = Long.MAX_VALUE;
-    synchronized (lock) {
-      for (RetryingCall<?> first = pendingCalls.peek();
-          first != null && (first.isDone() || first.deadlineNanos() <= nowNanos);
-          first = pendingCalls.peek()) {
-        late.add(pendingCalls.remove());
-      }
-      if (!retries.isEmpty()) {
-        next = retries.peek().dueNanos;
-      }
-      if (!pendingCalls.isEmpty()) {
-        long nextCheckNanos = nowNanos + TIMEOUT_CHECK_NANOS;
-        next = Math.min(next, Math.min(nextCheckNanos, pendingCalls.peek().deadlineNanos()));
-      }
-    }
-    // Expire calls outside the lock, because their callbacks may run on this thread.
-    for (RetryingCall<?> call : late) {
-      var _ = call.expire(nowNanos);
-    }
-    return next;
-  }
-
-  /** Returns how long to wait for a response before asking other replicas for the leader. */
-  long probeDelayNanos() {
-    return options.attemptTimeout().toNanos() / 8;
-  }
-
-  /**
-   * Redirects the calls that are waiting for an unresponsive replica to the newly discovered
-   * leader.
-   */
-  private void redirectCalls(NodeId unresponsive) {
-    List<PendingAttempt> waiting;
-    synchronized (lock) {
-      waiting =
-          pendingAttempts.stream().filter(each -> each.call.isWaitingFor(unresponsive)).toList();
-      pendingAttempts.removeAll(waiting);
-    }
-    waiting.forEach(each -> each.call.onAttemptTimeout(each.attempt));
-    wake();
+  ClientTimer timer() {
+    return timer;
   }
 
   ClientRouter router() {
@@ -277,68 +177,21 @@ final class CallScheduler {
     return options.attemptTimeout().toNanos();
   }
 
-  void trackAttempt(RetryingCall<?> call, long attempt, long nowNanos) {
-    boolean first;
-    synchronized (lock) {
-      // Drop completed calls from the front, so that the queues hold mostly calls in flight.
-      while (!pendingAttempts.isEmpty() && pendingAttempts.peek().call.releaseIfDone()) {
-        rememberIfAbandoned(pendingAttempts.remove());
-      }
-      while (!pendingCalls.isEmpty() && pendingCalls.peek().releaseIfDone()) {
-        pendingCalls.remove();
-      }
-      first = pendingAttempts.isEmpty();
-      pendingAttempts.add(
-          new PendingAttempt(call, attempt, nowNanos + options.attemptTimeout().toNanos()));
-    }
-    if (first) {
-      wake();
-    }
-  }
-
-  private void rememberIfAbandoned(PendingAttempt ended) {
-    if (ended.call.isAbandoned()) {
-      synchronized (lock) {
-        abandoned = abandoned == null ? ended : abandoned;
-      }
-    }
-  }
-
-  void retryLater(RetryingCall<?> call, long pauseNanos) {
-    synchronized (lock) {
-      retries.add(new Retry(clock.monotonicNanos() + pauseNanos, retrySequence++, call));
-    }
-    wake();
+  /** Returns how long to wait for a response before asking other replicas for the leader. */
+  long probeDelayNanos() {
+    return attemptTimeoutNanos() / 8;
   }
 
   Backoff newBackoff() {
     return new Backoff(options.retryMin(), options.retryMax(), random);
   }
 
-  long nextRandom() {
-    synchronized (lock) {
-      return random.nextLong();
-    }
+  synchronized long nextRandom() {
+    return random.nextLong();
   }
 
-  /** Schedules the client's timer task. */
+  /** Schedules a {@link #turn}. */
   void wake() {
     wake.run();
-  }
-
-  /** Returns why new calls are rejected, or null if they are accepted. */
-  @Nullable String closedReason() {
-    return closedReason;
-  }
-
-  /** Fails all current and future calls. */
-  void close(String reason) {
-    List<RetryingCall<?>> calls;
-    synchronized (lock) {
-      closedReason = reason;
-      calls = List.copyOf(pendingCalls);
-      pendingCalls.clear();
-    }
-    calls.forEach(call -> call.abort(reason, /* closing= */ true));
   }
 }

@@ -8,12 +8,10 @@ import io.quorate.api.Session;
 import io.quorate.api.SessionOptions;
 import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.ReadRefused;
-import io.quorate.core.port.Clock;
 import io.quorate.core.port.CommandTracer;
 import io.quorate.core.port.CommandTracer.Command;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
-import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.session.OpenSessionCommand;
@@ -32,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * and resends unanswered commands in order when the {@link ResendTimer} fires. It never completes a
  * future or flushes a gateway while holding the session's lock.
  */
-final class ClientSession implements Session {
+final class ClientSession implements Session, ClientTimer.Task {
   /**
    * An attempt to send the pending commands to one replica. Errors from superseded attempts do not
    * trigger a resend.
@@ -71,61 +69,63 @@ final class ClientSession implements Session {
     }
   }
 
-  final SessionManager.Slot slot;
   private final SessionManager sessions;
   private final CallScheduler scheduler;
 
   /** Shared by all sessions of a {@link ManagedSession}, so that commands move in order. */
   private final Object lock;
 
-  /** The request that opened the session, or null if the session was resumed by id. */
-  private final @Nullable OpenSessionCommand openCommand;
-
+  private final OpenSessionCommand openCommand;
   private final long id;
   private final SessionRef ref;
-  private final Clock clock;
-  private final ClientOptions options;
+  private final ClientTimer.Entry task;
   private final Backoff backoff;
   private final SendWindow window;
   private final ResendTimer timer;
   private final KeepAliveTimer keepAlives;
   private final SessionLifecycle lifecycle;
   private final SessionFailureHandler failures;
-
   private @Nullable Attempt attempt;
-  private boolean parked;
-  private boolean wakeNeeded;
 
   ClientSession(
       SessionManager sessions,
       CallScheduler scheduler,
       @Nullable ManagedSession owner,
-      @Nullable OpenSessionCommand openCommand,
-      OpenSessionCommand.OpenResult opened,
-      long nextSequence,
-      Clock clock,
-      ClientOptions options) {
-    this.slot = sessions.newSlot();
+      OpenSessionCommand openCommand,
+      OpenSessionCommand.OpenResult opened) {
+    ClientOptions options = scheduler.options();
     this.sessions = sessions;
     this.scheduler = scheduler;
     this.lock = owner == null ? new Object() : owner;
     this.openCommand = openCommand;
     this.id = opened.session();
-    this.ref = new SessionRef(opened.group(), id, openCommand == null ? null : openCommand.nonce());
-    this.clock = clock;
-    this.options = options;
+    this.ref = new SessionRef(opened.group(), id, openCommand.nonce());
+    this.task = scheduler.timer().new Entry(this);
     this.backoff =
         new Backoff(
             options.retryMin(), options.retryMax(), new SplittableRandom(scheduler.nextRandom()));
-    this.window =
-        new SendWindow(nextSequence, options.windowMax(), scheduler.sessionTotals(), this::trace);
+    this.window = new SendWindow(options.windowMax(), scheduler.sessionTotals(), this::trace);
     this.timer =
-        new ResendTimer(window, scheduler.attemptTimeoutNanos(), scheduler.probeDelayNanos());
-    this.keepAlives = new KeepAliveTimer(opened.ttlNanos(), clock.monotonicNanos());
-    this.lifecycle = new SessionLifecycle(id, window, owner, openCommand == null);
+        new ResendTimer(window, task, scheduler.attemptTimeoutNanos(), scheduler.probeDelayNanos());
+    this.keepAlives = new KeepAliveTimer(opened.ttlNanos(), scheduler.nowNanos());
+    this.lifecycle = new SessionLifecycle(id, window, owner);
     this.failures =
         new SessionFailureHandler(
-            this, lock, sessions, scheduler, window, timer, keepAlives, lifecycle, backoff);
+            this, lock, scheduler, window, timer, keepAlives, lifecycle, backoff);
+  }
+
+  void start() {
+    String closed = task.start(keepAlives.dueNanos());
+    if (closed != null) {
+      abort(closed); // The client was closed while the session was being opened.
+    }
+  }
+
+  /** Stops the timers of a session that has ended. The caller holds the lock. */
+  void stop() {
+    if (task.stop()) {
+      sessions.onEnded();
+    }
   }
 
   @Override
@@ -145,8 +145,8 @@ final class ClientSession implements Session {
 
   private CompletableFuture<Receipt> submit(byte[] command, long timeoutNanos) {
     Objects.requireNonNull(command, "command");
-    long now = clock.monotonicNanos();
-    return submit(new PendingSessionCommand(command, options, now + timeoutNanos), now);
+    long now = scheduler.nowNanos();
+    return submit(new PendingSessionCommand(command, scheduler.options(), now + timeoutNanos), now);
   }
 
   private CompletableFuture<Receipt> submit(PendingSessionCommand call, long now) {
@@ -154,7 +154,6 @@ final class ClientSession implements Session {
     if (reentrant != null) {
       return CompletableFuture.failedFuture(reentrant);
     }
-    boolean wake;
     Attempt sentTo;
     synchronized (lock) {
       ConsensusException error =
@@ -164,27 +163,23 @@ final class ClientSession implements Session {
       if (error != null) {
         return CompletableFuture.failedFuture(error);
       }
-      wake = timer.onSubmit(now, call.deadlineNanos);
+      timer.onSubmit(now, call.deadlineNanos);
       lifecycle.onSubmit(call);
-      unpark();
       window.add(call, now);
       sentTo = sendPending(now);
     }
     flush(sentTo);
-    if (wake) {
-      scheduler.wake();
-    }
     return call.future;
   }
 
   @Override
   public List<CompletableFuture<Receipt>> submitAll(List<byte[]> commands) {
-    long now = clock.monotonicNanos();
+    long now = scheduler.nowNanos();
     long deadline = now + scheduler.timeoutNanos();
     List<PendingSessionCommand> calls = new ArrayList<>(commands.size());
     for (byte[] command : commands) {
       Objects.requireNonNull(command, "command");
-      var call = new PendingSessionCommand(command, options, deadline);
+      var call = new PendingSessionCommand(command, scheduler.options(), deadline);
       call.batchTimeoutNanos = scheduler.timeoutNanos();
       calls.add(call);
     }
@@ -212,23 +207,16 @@ final class ClientSession implements Session {
     for (PendingSessionCommand call : calls) {
       deadline = Math.min(deadline, call.deadlineNanos);
     }
-    wakeNeeded |= timer.onSubmit(nowNanos, deadline);
-    unpark();
+    timer.onSubmit(nowNanos, deadline);
     window.addAll(calls, nowNanos);
   }
 
   void sendQueued(long nowNanos) {
-    boolean wake;
     Attempt sentTo;
     synchronized (lock) {
-      wake = wakeNeeded;
-      wakeNeeded = false;
       sentTo = sendPending(nowNanos);
     }
     flush(sentTo);
-    if (wake) {
-      scheduler.wake();
-    }
   }
 
   /** Returns the pending commands. The caller holds the lock. */
@@ -236,25 +224,13 @@ final class ClientSession implements Session {
     return window;
   }
 
-  void unpark() {
-    if (parked) {
-      parked = false;
-      sessions.unpark(this);
-    }
-  }
-
   @Override
   public CompletableFuture<Receipt> submitRepeatable(byte[] command, Consumer<byte[]> keep) {
     Objects.requireNonNull(command, "command");
     Objects.requireNonNull(keep, "keep");
-    OpenSessionCommand opened = openCommand;
-    if (opened == null) {
-      throw new UnsupportedOperationException(
-          "a resumed session does not support retry tickets. Open a new session");
-    }
-    long now = clock.monotonicNanos();
+    long now = scheduler.nowNanos();
     PendingSessionCommand call =
-        new PendingSessionCommand(command, options, now + scheduler.timeoutNanos());
+        new PendingSessionCommand(command, scheduler.options(), now + scheduler.timeoutNanos());
     call.held = true;
     call.hasRetryTicket = true;
     CompletableFuture<Receipt> answer = submit(call, now);
@@ -263,7 +239,7 @@ final class ClientSession implements Session {
     }
     boolean kept = false;
     try {
-      keep.accept(ticketOf(opened, call).encode());
+      keep.accept(ticketOf(call).encode());
       kept = true;
     } finally {
       release(call, kept);
@@ -271,10 +247,10 @@ final class ClientSession implements Session {
     return answer;
   }
 
-  private RetryTicket ticketOf(OpenSessionCommand opened, PendingSessionCommand call) {
+  private RetryTicket ticketOf(PendingSessionCommand call) {
     synchronized (lock) {
       return new RetryTicket(
-          opened,
+          openCommand,
           id,
           call.sequence,
           Math.min(window.lowestSequence(), call.sequence),
@@ -292,26 +268,18 @@ final class ClientSession implements Session {
       if (!ticketStored) {
         window.retire(call);
       }
-      long now = clock.monotonicNanos();
+      long now = scheduler.nowNanos();
       timer.restartIfNothingIsSent(now);
       sendPending(now);
     }
     flush();
   }
 
-  /**
-   * Starts tracing a call. Calls in a resumed session are not traced on the client, because tracing
-   * requires the session's nonce, which the client does not know.
-   */
   private void trace(PendingSessionCommand call) {
     Object caller = call.traceContext;
-    CommandTracer tracer = options.tracer();
-    OpenSessionCommand opened = openCommand;
-    if (caller != null
-        && tracer != null
-        && opened != null
-        && tracer.traces(opened.nonce(), call.sequence)) {
-      Command command = new Command(opened.nonce(), id, call.sequence);
+    CommandTracer tracer = scheduler.options().tracer();
+    if (caller != null && tracer != null && tracer.traces(ref.nonce(), call.sequence)) {
+      Command command = new Command(ref.nonce(), id, call.sequence);
       call.future.onOutcome(tracer.submitted(sessions.group(), command, caller)::ended);
     }
   }
@@ -389,7 +357,7 @@ final class ClientSession implements Session {
    * @return the attempt to flush if later commands were sent as a result, otherwise null
    */
   @Nullable Attempt retire(PendingSessionCommand call, boolean hasResult) {
-    long now = clock.monotonicNanos();
+    long now = scheduler.nowNanos();
     timer.onResponse(now);
     if (hasResult) {
       window.onResult(call, now);
@@ -400,7 +368,7 @@ final class ClientSession implements Session {
 
   /** Like {@link #retire}, for a call that has timed out without being sent. */
   @Nullable Attempt retireUnsent(PendingSessionCommand call) {
-    long now = clock.monotonicNanos();
+    long now = scheduler.nowNanos();
     timer.restartIfNothingIsSent(now);
     return remove(call, now);
   }
@@ -410,7 +378,6 @@ final class ClientSession implements Session {
     window.retire(call);
     if (window.isDrained() && !timer.isScheduled()) {
       timer.schedule(now);
-      scheduler.wake();
     }
     return sendPending(now);
   }
@@ -428,12 +395,24 @@ final class ClientSession implements Session {
     }
   }
 
-  /**
-   * Handles resends, timeouts and keep-alives. Returns the time at which this method must be called
-   * again.
-   */
-  long runTimers(Now now) {
-    long nanos = now.monotonicNanos();
+  @Override
+  public long run(long nowNanos) {
+    try {
+      return runTimers(nowNanos);
+    } catch (Throwable e) {
+      // Abort only this session on an unexpected failure, such as running out of memory.
+      abort("the session failed: " + e);
+      return ClientTimer.NEVER;
+    }
+  }
+
+  @Override
+  public void onLeaderReplaced(NodeId unresponsive) {
+    task.runSoon();
+  }
+
+  /** Handles resends, timeouts and keep-alives. Returns when they are due again. */
+  private long runTimers(long nanos) {
     List<PendingSessionCommand> late = new ArrayList<>();
     List<PendingSessionCommand> unnumbered = new ArrayList<>();
     boolean keepAlive;
@@ -442,9 +421,8 @@ final class ClientSession implements Session {
     long due;
     synchronized (lock) {
       if (hasEnded()) {
-        return Long.MAX_VALUE;
+        return ClientTimer.NEVER;
       }
-      boolean hadCalls = window.size() > 0;
       Attempt current = attempt;
       if (current != null && timer.shouldProbeForLeader(nanos)) {
         if (scheduler.router().leader().equals(current.node)) {
@@ -456,22 +434,18 @@ final class ClientSession implements Session {
       if (timer.checkTimeout(nanos) && current != null) {
         scheduler.router().failOver(current.node, null);
       }
+      keepAlive = keepAlives.takeDue(nanos); // A resend would postpone it, even if it is refused.
       if (timer.takeResend(nanos)) {
         attempt = null;
         window.rewind();
-        if (openCommand == null || openCommand.order() == SessionOptions.Order.NONE) {
+        if (openCommand.order() == SessionOptions.Order.NONE) {
           window.reopenIfStalled();
         }
         sendPending(nanos);
       }
       long deadline = window.collectOverdue(nanos, late, unnumbered);
-      keepAlive = keepAlives.takeDue(nanos);
-      due = timer.nextDeadline(nanos, hadCalls, Math.min(deadline, keepAlives.dueNanos()));
+      due = timer.nextDeadline(nanos, Math.min(deadline, keepAlives.dueNanos()));
       release = lifecycle.shouldRelease(keepAlive);
-      parked = !hadCalls && timer.isIdle(nanos);
-      if (parked) {
-        sessions.park(this, due);
-      }
     }
     flush();
     if (silentNode != null) {
@@ -491,16 +465,12 @@ final class ClientSession implements Session {
     return lifecycle.hasEnded();
   }
 
-  /** Releases the session as soon as its pending commands have completed. */
+  /** Releases the session soon after its pending commands have completed. */
   void onUnreachable() {
     synchronized (lock) {
-      if (hasEnded()) {
-        return;
-      }
       lifecycle.onUnreachable();
-      unpark();
     }
-    scheduler.wake();
+    task.runSoon();
   }
 
   /**
@@ -512,7 +482,7 @@ final class ClientSession implements Session {
         return;
       }
       lifecycle.close();
-      sessions.remove(this);
+      stop();
       if (lifecycle.isShared()) {
         return;
       }
@@ -520,14 +490,15 @@ final class ClientSession implements Session {
     sessions.closeInGroup(ref);
   }
 
-  void abort(String reason) {
+  @Override
+  public void abort(String reason) {
     List<PendingSessionCommand> calls;
     synchronized (lock) {
-      sessions.remove(this);
+      stop();
       calls = lifecycle.close();
     }
     for (PendingSessionCommand call : calls) {
-      call.future.setFailure(call.abortError(RefusalCode.CLOSED, reason));
+      call.future.setFailure(call.closedError(reason));
     }
   }
 

@@ -4,7 +4,6 @@ package io.quorate.core.client;
 
 import io.quorate.api.Receipt;
 import io.quorate.core.log.CommandKind;
-import io.quorate.core.port.Clock;
 import io.quorate.core.port.ForwardingSink;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
@@ -41,9 +40,8 @@ final class CommandResubmission implements RetryingCall.Request {
       RetryTicket kept,
       CallScheduler calls,
       SessionManager sessions,
-      Clock clock,
       ResponseFuture<Receipt> future) {
-    long until = clock.monotonicNanos() + calls.timeoutNanos();
+    long until = calls.nowNanos() + calls.timeoutNanos();
     // Look up the session by repeating its open request, which contains a unique nonce. The session
     // id alone is not enough: in a recreated group, it could belong to another client.
     var _ =
@@ -51,7 +49,7 @@ final class CommandResubmission implements RetryingCall.Request {
             .call(
                 RetryingCall.Request.of(
                     CommandKind.OPEN_SESSION, kept.openCommand().encodeRequest()),
-                RetryingCall.Kind.COMMAND,
+                CallKind.COMMAND,
                 receipt -> OpenSessionCommand.decodeResult(receipt.result()),
                 new ResponseFuture<>(ClientOptions.DIRECT),
                 calls.timeoutNanos())
@@ -66,7 +64,7 @@ final class CommandResubmission implements RetryingCall.Request {
                         "session " + kept.session() + " has expired or was closed"));
               } else {
                 new CommandResubmission(kept, refOf(kept, found))
-                    .resubmit(calls, until - clock.monotonicNanos(), future);
+                    .resubmit(calls, until - calls.nowNanos(), future);
               }
             });
   }
@@ -83,7 +81,7 @@ final class CommandResubmission implements RetryingCall.Request {
         calls
             .call(
                 this,
-                RetryingCall.Kind.TICKET_RETRY,
+                CallKind.TICKET_RETRY,
                 Function.identity(),
                 new ResponseFuture<>(ClientOptions.DIRECT),
                 nanos)

@@ -14,7 +14,6 @@ import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupHistory.Relation;
 import io.quorate.core.log.RecoveryStartPosition;
 import io.quorate.core.outbox.Origin;
-import io.quorate.core.port.Clock;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
@@ -44,7 +43,7 @@ final class EventWatch implements Watch {
 
   private final LogClient client;
   private final GatewayDirectory directory;
-  private final Clock clock;
+  private final CallScheduler calls;
   private final long attemptNanos;
   private final Backoff backoff;
   private final ReentrantLock consumerLock = new ReentrantLock();
@@ -105,24 +104,17 @@ final class EventWatch implements Watch {
     public void flush() {}
   }
 
-  EventWatch(
-      LogClient client,
-      GatewayDirectory directory,
-      Clock clock,
-      ClientOptions options,
-      Backoff backoff,
-      Origin from,
-      GroupHistory history) {
+  EventWatch(LogClient client, GatewayDirectory directory, Origin from, GroupHistory history) {
     this.client = client;
     this.directory = directory;
-    this.clock = clock;
-    this.attemptNanos = options.attemptTimeout().toNanos();
-    this.backoff = backoff;
+    this.calls = client.calls();
+    this.attemptNanos = calls.attemptTimeoutNanos();
+    this.backoff = calls.newBackoff();
     this.next = from;
     this.resumeIndex = from.index();
     this.history = history;
-    this.search = new WatchSearch(client.calls().router());
-    this.pauseUntilNanos = clock.monotonicNanos();
+    this.search = new WatchSearch(calls.router());
+    this.pauseUntilNanos = calls.nowNanos();
   }
 
   @Override
@@ -137,11 +129,11 @@ final class EventWatch implements Watch {
 
   @Override
   public @Nullable Event next(Duration timeout) throws InterruptedException {
-    ReadRefused reentrant = client.calls().reentry().refusal();
+    ReadRefused reentrant = calls.reentry().refusal();
     if (reentrant != null) {
       throw reentrant;
     }
-    long deadline = clock.monotonicNanos() + Math.max(0, LogClient.toCappedNanos(timeout));
+    long deadline = calls.nowNanos() + Math.max(0, LogClient.toCappedNanos(timeout));
     if (!consumerLock.tryLock(
         Math.max(0, LogClient.toCappedNanos(timeout)), TimeUnit.NANOSECONDS)) {
       return null;
@@ -158,7 +150,7 @@ final class EventWatch implements Watch {
         if (event != null) {
           return event;
         }
-        long now = clock.monotonicNanos();
+        long now = calls.nowNanos();
         long again = proceed(now);
         if (again > now) {
           if (now >= deadline) {
@@ -268,7 +260,7 @@ final class EventWatch implements Watch {
    */
   private boolean followHistory() {
     GroupHistory current = directory.history();
-    client.calls().positions().onSeen(current);
+    calls.positions().onSeen(current);
     Relation relation = current.relationTo(history);
     if (relation.differs() && relation != Relation.DESCENDANT) {
       terminate(
@@ -359,10 +351,7 @@ final class EventWatch implements Watch {
             .sorted(Map.Entry.comparingByValue())
             .map(Map.Entry::getKey)
             .toList();
-    client
-        .calls()
-        .router()
-        .setWatchHints(responded.containsAll(directory.nodes()) ? List.of() : responded);
+    calls.router().setWatchHints(responded.containsAll(directory.nodes()) ? List.of() : responded);
     terminate(
         responded.isEmpty()
             ? ClientErrorMapper.readRefused(unsupportedReason)

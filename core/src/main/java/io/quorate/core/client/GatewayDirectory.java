@@ -64,24 +64,6 @@ public interface GatewayDirectory extends AutoCloseable {
    */
   default void unreachable(NodeId node) {}
 
-  /**
-   * Called periodically while the client has open sessions. The implementation may refresh its list
-   * of replicas in the background.
-   */
-  default void lookAround() {}
-
-  /**
-   * Refreshes the list of replicas without blocking, even if the client is idle or only watches.
-   * Without this, the client could no longer reach the group after all the replicas that it knows
-   * have been replaced.
-   *
-   * @return nanoseconds until it must be called again, or {@link Long#MAX_VALUE} if the next call
-   *     can wait until the client is active again
-   */
-  default long followMembers() {
-    return Long.MAX_VALUE;
-  }
-
   /** Called once before the first {@link #turn}, with an action that schedules another turn. */
   default void start(Runnable wakeClient) {}
 
@@ -91,11 +73,7 @@ public interface GatewayDirectory extends AutoCloseable {
    * @return the time of the next turn, or {@link Long#MAX_VALUE} if none is needed
    */
   default long turn(long nowNanos, boolean hasSessions) {
-    if (hasSessions) {
-      lookAround();
-    }
-    long delayNanos = followMembers();
-    return delayNanos == Long.MAX_VALUE ? delayNanos : nowNanos + delayNanos;
+    return Long.MAX_VALUE;
   }
 
   /** Closes all connections. */

@@ -25,15 +25,13 @@ final class LayoutChecks {
 
   private final CallScheduler calls;
   private final ManagedSession managed;
-  private final ClientOptions options;
   private final Map<Layouts, CheckedLog> views = new HashMap<>();
 
-  LayoutChecks(CallScheduler calls, ManagedSession managed, ClientOptions options) {
+  LayoutChecks(CallScheduler calls, ManagedSession managed) {
     this.calls = calls;
     this.managed = managed;
-    this.options = options;
-    leader = new LayoutGate(calls, RetryingCall.Kind.READ);
-    anyReplica = new LayoutGate(calls, RetryingCall.Kind.READ_ANYWHERE);
+    leader = new LayoutGate(calls, CallKind.READ);
+    anyReplica = new LayoutGate(calls, CallKind.READ_ANYWHERE);
   }
 
   /** Returns the same view for equal layouts, so that they are checked only once. */
@@ -54,7 +52,7 @@ final class LayoutChecks {
       return CompletableFuture.failedFuture(reentrant);
     }
     long now = calls.nowNanos();
-    var call = new PendingSessionCommand(command, options, now + timeoutNanos);
+    var call = new PendingSessionCommand(command, calls.options(), now + timeoutNanos);
     if (check == null && !leader.isHolding()) {
       ConsensusException error = managed.submit(call, now);
       return error == null ? call.future : CompletableFuture.failedFuture(error);
@@ -90,7 +88,7 @@ final class LayoutChecks {
     if (reentrant != null) {
       return CompletableFuture.failedFuture(reentrant);
     }
-    var future = new ResponseFuture<T>(options.callbacks(), unclaimed);
+    var future = new ResponseFuture<T>(calls.options().callbacks(), unclaimed);
     long deadline = calls.nowNanos() + timeoutNanos;
     gate.hold(
         new LayoutGate.Call(
@@ -120,7 +118,7 @@ final class LayoutChecks {
       CompletableFuture<Receipt> command,
       Function<Layouts, @Nullable String> check,
       long timeoutNanos) {
-    var future = new ResponseFuture<Receipt>(options.callbacks());
+    var future = new ResponseFuture<Receipt>(calls.options().callbacks());
     long deadline = calls.nowNanos() + timeoutNanos;
     forward(command, future, receipt -> releaseIfChecked(receipt, check, deadline, future));
     return future;

@@ -30,7 +30,7 @@ final class LayoutGate {
       ResponseFuture<?> future, long deadlineNanos, boolean isCommand, Consumer<Layouts> release) {}
 
   private final CallScheduler calls;
-  private final RetryingCall.Kind kind;
+  private final CallKind kind;
   private final ArrayDeque<Call> held = new ArrayDeque<>();
   private volatile boolean holding;
   private boolean releasing;
@@ -43,7 +43,7 @@ final class LayoutGate {
    *
    * @param kind whether the leader must answer, or any replica
    */
-  LayoutGate(CallScheduler calls, RetryingCall.Kind kind) {
+  LayoutGate(CallScheduler calls, CallKind kind) {
     this.calls = calls;
     this.kind = kind;
   }
@@ -85,7 +85,7 @@ final class LayoutGate {
         fail(failure, deadlineNanos);
       }
     });
-    byte[] request = new byte[kind == RetryingCall.Kind.READ ? 1 : 0];
+    byte[] request = new byte[kind == CallKind.READ ? 1 : 0];
     var _ =
         calls.call(
             (gateway, sink, tag) -> gateway.ask(Gateway.Subject.MACHINE, request, sink, tag),
@@ -139,7 +139,7 @@ final class LayoutGate {
   }
 
   private Throwable errorOf(Call call, Throwable failure) {
-    String closedReason = calls.closedReason();
+    String closedReason = calls.timer().closedReason();
     if (closedReason != null) {
       return new Closed(closedReason);
     }

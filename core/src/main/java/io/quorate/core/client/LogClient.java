@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The client of one group, local or remote. It finds the leader, retries when that is safe, and
- * reports unknown outcomes to the caller. It is thread-safe, and a single background task handles
- * the timers of its {@link CallScheduler}, {@link SessionManager} and {@link ManagedSession}.
+ * reports unknown outcomes to the caller. It is thread-safe, and a single background task runs its
+ * {@link ClientTimer}.
  */
 public final class LogClient implements ReplicatedLog, LayoutAware, Actor {
   private static final String CLOSED = "the client was closed";
@@ -47,7 +47,6 @@ public final class LogClient implements ReplicatedLog, LayoutAware, Actor {
   static final Duration MAX_TIMEOUT = Duration.ofDays(36_500);
 
   private final GatewayDirectory directory;
-  private final Clock clock;
   private final ClientOptions options;
   private final long timeoutNanos;
   private final ClientPlatform platform;
@@ -69,14 +68,13 @@ public final class LogClient implements ReplicatedLog, LayoutAware, Actor {
       RandomGenerator random,
       ClientPlatform platform) {
     this.directory = directory;
-    this.clock = clock;
     this.options = options;
     this.platform = platform;
     this.calls = new CallScheduler(directory, clock, options, random, this::wake);
     this.timeoutNanos = calls.timeoutNanos();
-    this.sessions = new SessionManager(calls, directory, clock, options, platform.retriesClose());
-    this.managed = new ManagedSession(sessions, calls, clock);
-    this.layoutChecks = new LayoutChecks(calls, managed, options);
+    this.sessions = new SessionManager(calls, directory, platform.retriesClose());
+    this.managed = new ManagedSession(sessions, calls);
+    this.layoutChecks = new LayoutChecks(calls, managed);
     this.readResult = calls.positions()::onRead;
     this.commandResult = calls.positions()::onReceipt;
   }
@@ -153,47 +151,24 @@ public final class LogClient implements ReplicatedLog, LayoutAware, Actor {
 
   @Override
   public CompletableFuture<Session> openSession(SessionOptions sessionOptions) {
-    return openSession(sessionOptions, timeoutNanos);
+    return openSession(sessionOptions, options.timeout());
   }
 
   @Override
   public CompletableFuture<Session> openSession(SessionOptions sessionOptions, Duration timeout) {
-    return openSession(sessionOptions, nanosOf(timeout));
-  }
-
-  private CompletableFuture<Session> openSession(SessionOptions sessionOptions, long nanos) {
+    long nanos = nanosOf(timeout);
     Nonce nonce = sessions.newNonce();
     byte[] payload = OpenSessionCommand.encodeRequest(nonce, sessionOptions);
-    return calls.request(
-        RetryingCall.Request.of(CommandKind.OPEN_SESSION, payload),
-        RetryingCall.Kind.COMMAND,
+    Function<Receipt, Session> register =
         receipt -> {
-          OpenSessionCommand.OpenResult opened = OpenSessionCommand.decodeResult(receipt.result());
-          var request = new OpenSessionCommand(nonce, sessionOptions.order(), opened.ttlNanos());
-          return track(sessions.register(request, opened, 1, null));
-        },
-        // If the caller has stopped waiting, close the new session.
-        new ResponseFuture<>(options.callbacks(), Session::close),
-        nanos);
-  }
-
-  /**
-   * Resumes an unexpired session that another process opened. A sequence number that was already
-   * used returns the earlier command's result, regardless of what is submitted. {@link
-   * Session#submitRepeatable} is the safer way to apply one command exactly once across restarts. A
-   * resumed session is known only by its id, which another client may have after a restore or
-   * rollback.
-   *
-   * @param expireAfter the inactivity timeout with which the session was opened
-   * @param nextSequence the sequence number of the next command
-   */
-  public Session resumeSession(long id, Duration expireAfter, long nextSequence) {
-    var opened = new OpenSessionCommand.OpenResult(id, expireAfter.toNanos());
-    return track(sessions.register(null, opened, nextSequence, null));
-  }
-
-  private Session track(ClientSession session) {
-    return platform.track(session, session::onUnreachable);
+          var opened = OpenSessionCommand.decodeResult(receipt.result());
+          ClientSession session = sessions.register(nonce, sessionOptions, opened, null);
+          return platform.track(session, session::onUnreachable);
+        };
+    // If the caller has stopped waiting, close the new session.
+    var future = new ResponseFuture<Session>(options.callbacks(), Session::close);
+    var request = RetryingCall.Request.of(CommandKind.OPEN_SESSION, payload);
+    return unlessReentrant(() -> calls.call(request, CallKind.COMMAND, register, future, nanos));
   }
 
   @Override
@@ -206,26 +181,22 @@ public final class LogClient implements ReplicatedLog, LayoutAware, Actor {
       return CompletableFuture.failedFuture(
           ClientErrorMapper.indeterminate(String.valueOf(refusal.getMessage())));
     }
-    CommandResubmission.start(decoded, calls, sessions, clock, future);
+    CommandResubmission.start(decoded, calls, sessions, future);
     return future;
   }
 
   @Override
   public CompletableFuture<Receipt> submitIdempotent(byte[] command) {
-    return submitIdempotent(command, timeoutNanos);
+    return submitIdempotent(command, options.timeout());
   }
 
   @Override
   public CompletableFuture<Receipt> submitIdempotent(byte[] command, Duration timeout) {
-    return submitIdempotent(command, nanosOf(timeout));
-  }
-
-  private CompletableFuture<Receipt> submitIdempotent(byte[] command, long nanos) {
     return calls.callThrottled(
         RetryingCall.Request.of(CommandKind.PLAIN, copyOf(command, "command")),
-        RetryingCall.Kind.COMMAND,
+        CallKind.COMMAND,
         commandResult,
-        nanos);
+        nanosOf(timeout));
   }
 
   @Override
@@ -234,7 +205,7 @@ public final class LogClient implements ReplicatedLog, LayoutAware, Actor {
     return calls.callThrottled(
         (gateway, sink, tag) ->
             gateway.submit(SubmitRequest.of(CommandKind.UNDER_EPOCH, 0, epoch, 0, copy), sink, tag),
-        RetryingCall.Kind.COMMAND_ONCE,
+        CallKind.COMMAND_ONCE,
         commandResult,
         timeoutNanos);
   }
@@ -243,47 +214,36 @@ public final class LogClient implements ReplicatedLog, LayoutAware, Actor {
    * Sends a request that the replica handles without the state machine, such as a membership query.
    */
   public CompletableFuture<byte[]> ask(Gateway.Subject subject, byte[] request) {
-    return ask(subject, request, RetryingCall.Kind.READ);
+    return ask(subject, request, CallKind.READ);
   }
 
   /** Asks the leader to activate a version of the state machine. */
   public CompletableFuture<byte[]> upgrade(UpgradeRequest request) {
-    RetryingCall.Kind kind = request.dryRun() ? RetryingCall.Kind.READ : RetryingCall.Kind.COMMAND;
+    CallKind kind = request.dryRun() ? CallKind.READ : CallKind.COMMAND;
     return ask(Gateway.Subject.UPGRADE, request.encode(), kind);
   }
 
-  private CompletableFuture<byte[]> ask(
-      Gateway.Subject subject, byte[] request, RetryingCall.Kind kind) {
+  private CompletableFuture<byte[]> ask(Gateway.Subject subject, byte[] request, CallKind kind) {
     return calls.request(
-        (gateway, sink, tag) -> gateway.ask(subject, request, sink, tag),
-        kind,
-        Receipt::result,
-        new ResponseFuture<>(options.callbacks()),
-        timeoutNanos);
+        (gateway, sink, tag) -> gateway.ask(subject, request, sink, tag), kind, Receipt::result);
   }
 
   /** Submits an operator's request to retry or drop a side effect. */
   public CompletableFuture<Settlement.Result> settle(Settlement settlement) {
     return calls.request(
         RetryingCall.Request.of(CommandKind.EFFECT, settlement.encode()),
-        RetryingCall.Kind.COMMAND,
-        receipt -> Settlement.Result.decode(receipt.result()),
-        new ResponseFuture<>(options.callbacks()),
-        timeoutNanos);
+        CallKind.COMMAND,
+        receipt -> Settlement.Result.decode(receipt.result()));
   }
 
   @Override
   public CompletableFuture<byte[]> read(byte[] query, ReadConsistency consistency) {
-    return read(query, consistency, timeoutNanos);
+    return read(query, consistency, options.timeout());
   }
 
   @Override
   public CompletableFuture<byte[]> read(
       byte[] query, ReadConsistency consistency, Duration timeout) {
-    return read(query, consistency, nanosOf(timeout));
-  }
-
-  private CompletableFuture<byte[]> read(byte[] query, ReadConsistency consistency, long nanos) {
     byte[] copy = copyOf(query, "query");
     Objects.requireNonNull(consistency, "consistency");
     boolean anyReplica =
@@ -291,9 +251,9 @@ public final class LogClient implements ReplicatedLog, LayoutAware, Actor {
             || consistency instanceof ReadConsistency.Bounded;
     return calls.callThrottled(
         (gateway, sink, tag) -> gateway.read(consistency, copy, sink, tag),
-        anyReplica ? RetryingCall.Kind.READ_ANYWHERE : RetryingCall.Kind.READ,
+        anyReplica ? CallKind.READ_ANYWHERE : CallKind.READ,
         readResult,
-        nanos);
+        nanosOf(timeout));
   }
 
   @Override
@@ -308,15 +268,12 @@ public final class LogClient implements ReplicatedLog, LayoutAware, Actor {
         new EventWatch(
             this,
             directory,
-            clock,
-            options,
-            calls.newBackoff(),
             new Origin(fromIndex, fromOrdinal),
             fromIndex == 1 && fromOrdinal == 0
                 ? directory.history()
                 : calls.positions().historyOf(fromIndex));
     synchronized (lock) {
-      String closedReason = calls.closedReason();
+      String closedReason = calls.timer().closedReason();
       if (closedReason == null) {
         watches.add(watch);
       } else {
@@ -355,7 +312,7 @@ public final class LogClient implements ReplicatedLog, LayoutAware, Actor {
 
   @Override
   public void close() {
-    managed.close(CLOSED);
+    managed.abort(CLOSED);
     releaseSessions();
     abort();
   }
@@ -381,7 +338,7 @@ public final class LogClient implements ReplicatedLog, LayoutAware, Actor {
     long nanos = now.monotonicNanos();
     long next = directory.turn(nanos, !sessions.isEmpty());
     String lost = directory.lossReason();
-    if (lost != null && calls.closedReason() == null) {
+    if (lost != null && calls.timer().closedReason() == null) {
       abortAll(lost);
       directory.close();
     }
@@ -391,10 +348,7 @@ public final class LogClient implements ReplicatedLog, LayoutAware, Actor {
         watches.forEach(EventWatch::wake);
       }
     }
-    calls.retryDueCalls(nanos);
-    next = Math.min(next, sessions.runTimers(now));
-    next = Math.min(next, managed.runTimers(nanos));
-    return Math.min(next, calls.expireCalls(nanos));
+    return Math.min(next, calls.turn(nanos));
   }
 
   CallScheduler calls() {
@@ -409,14 +363,13 @@ public final class LogClient implements ReplicatedLog, LayoutAware, Actor {
   }
 
   private void abortAll(String reason) {
-    managed.close(reason);
-    calls.close(reason);
+    managed.abort(reason);
+    calls.timer().close(reason);
     List<EventWatch> watching;
     synchronized (lock) {
       watching = List.copyOf(watches);
       watches.clear();
     }
     watching.forEach(watch -> watch.terminate(new Closed(reason)));
-    sessions.abortAll(reason);
   }
 }

@@ -8,7 +8,6 @@ import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.api.error.Overloaded;
 import io.quorate.core.log.CommandKind;
-import io.quorate.core.port.Clock;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.session.Nonce;
@@ -28,13 +27,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. The sessions use this object as their lock, so that new commands cannot overtake
  * those that move.
  */
-final class ManagedSession {
+final class ManagedSession implements ClientTimer.Task {
   /** The maximum number of commands that wait for a session or for space in its window. */
   static final int WAITING_MAX = 16_384;
 
   private final SessionManager sessions;
   private final CallScheduler calls;
-  private final Clock clock;
+  private final ClientTimer.Entry task;
 
   /** Empty while {@link #session} is open. */
   private final WaitingCommands waiting = new WaitingCommands();
@@ -48,10 +47,11 @@ final class ManagedSession {
 
   private @Nullable String closedReason;
 
-  ManagedSession(SessionManager sessions, CallScheduler calls, Clock clock) {
+  ManagedSession(SessionManager sessions, CallScheduler calls) {
     this.sessions = sessions;
     this.calls = calls;
-    this.clock = clock;
+    this.task = calls.timer().new Entry(this);
+    var _ = task.start(ClientTimer.NEVER);
   }
 
   /** Sends or queues a command. Returns the error if it was refused instead, and otherwise null. */
@@ -90,11 +90,12 @@ final class ManagedSession {
   /** Queues a command for the next session. The caller holds the lock. */
   void awaitSession(PendingSessionCommand call) {
     waiting.add(call);
-    calls.wake();
+    task.runSoon();
   }
 
   /** Times out waiting commands, and opens a session for the rest. Returns the next deadline. */
-  long runTimers(long nowNanos) {
+  @Override
+  public long run(long nowNanos) {
     List<PendingSessionCommand> overdue = new ArrayList<>();
     RetryingCall<?> previous;
     RetryingCall<?> next = null;
@@ -110,7 +111,7 @@ final class ManagedSession {
     }
     failUnsent(overdue, previous);
     if (next != null) {
-      calls.start(next, nowNanos);
+      var _ = next.start(null, null, nowNanos);
     }
     return due;
   }
@@ -123,33 +124,32 @@ final class ManagedSession {
       if (failure == null) {
         onOpened(used, opened);
       } else {
-        onOpenFailed(clock.monotonicNanos() >= deadlineNanos);
+        onOpenFailed(calls.nowNanos() >= deadlineNanos);
       }
     });
     byte[] request = OpenSessionCommand.encodeRequest(used, SessionOptions.DEFAULT);
     return new RetryingCall<>(
         calls,
         RetryingCall.Request.of(CommandKind.OPEN_SESSION, request),
-        RetryingCall.Kind.COMMAND,
+        CallKind.COMMAND,
         receipt -> OpenSessionCommand.decodeResult(receipt.result()),
         future,
-        deadlineNanos,
-        calls.newBackoff());
+        deadlineNanos);
   }
 
   private void onOpened(Nonce used, OpenSessionCommand.OpenResult opened) {
-    var request = new OpenSessionCommand(used, SessionOptions.DEFAULT.order(), opened.ttlNanos());
-    long now = clock.monotonicNanos();
+    long now = calls.nowNanos();
     ClientSession open;
     synchronized (this) {
       opening = false;
       openCall = null;
       nonce = null;
-      open = sessions.register(request, opened, 1, this);
+      open = sessions.register(used, SessionOptions.DEFAULT, opened, this);
       session = open;
       open.enqueue(waiting.drain(), now);
     }
     open.sendQueued(now);
+    task.runSoon(); // Drop the deadline of the commands that have waited.
   }
 
   private void onOpenFailed(boolean timedOut) {
@@ -162,7 +162,7 @@ final class ManagedSession {
       failed = timedOut ? List.of() : waiting.drain();
     }
     failUnsent(failed, cause);
-    calls.wake();
+    task.runSoon();
   }
 
   /** Fails commands as not applied, even if the outcome of the open request is unknown. */
@@ -192,7 +192,8 @@ final class ManagedSession {
   }
 
   /** Fails all current and future commands, and closes the session. */
-  void close(String reason) {
+  @Override
+  public void abort(String reason) {
     ClientSession last;
     synchronized (this) {
       closedReason = reason;

@@ -5,7 +5,6 @@ package io.quorate.core.client;
 import io.quorate.api.NodeId;
 import io.quorate.api.Receipt;
 import io.quorate.api.error.ConsensusException;
-import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.api.error.Indeterminate;
 import io.quorate.core.port.CommandTracer;
 import io.quorate.core.protocol.Refusal;
@@ -13,29 +12,16 @@ import io.quorate.core.protocol.RefusalCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks a single session command and what the client knows about its outcome. Guarded by the
- * session's lock.
- *
- * <p>An error response applies only to the attempt that caused it. A command is reported as {@code
- * NOT_APPLIED} only if every attempt was refused and no retry ticket was issued. That check and the
- * decision never to send it again must be made in one critical section.
+ * A command in a session, and its place in the {@link SendWindow}. Guarded by the session's lock.
  */
-final class PendingSessionCommand {
-  byte[] command;
-  final ResponseFuture<Receipt> future;
-  long deadlineNanos;
+final class PendingSessionCommand extends PendingCall<Receipt> {
+  final byte[] command;
 
   /** For a command of a batch, the timeout that restarts with each result. Otherwise 0. */
   long batchTimeoutNanos;
 
   /** The caller's trace context, or null if tracing is disabled. */
   final @Nullable Object traceContext;
-
-  /**
-   * The number of times the command was sent without being definitely rejected. While this is
-   * positive, the command may still be applied.
-   */
-  int unresolvedSends;
 
   boolean answered;
 
@@ -51,12 +37,6 @@ final class PendingSessionCommand {
    */
   boolean held;
 
-  /**
-   * Whether a retry ticket was issued for this command. Another client can use the ticket to submit
-   * the command at any time.
-   */
-  boolean hasRetryTicket;
-
   /** Whether the session stopped retrying the command without learning its outcome. */
   boolean abandoned;
 
@@ -67,32 +47,26 @@ final class PendingSessionCommand {
   boolean overwritten;
 
   long sequence;
-  CallErrors errors = CallErrors.NONE;
 
   PendingSessionCommand(byte[] command, ClientOptions options, long deadlineNanos) {
+    super(CallKind.COMMAND, new ResponseFuture<>(options.callbacks()), deadlineNanos);
     CommandTracer tracer = options.tracer();
     // The caller may reuse its array while the command is still being sent.
     this.command = command.clone();
-    this.future = new ResponseFuture<>(options.callbacks());
-    this.deadlineNanos = deadlineNanos;
     this.traceContext = tracer == null ? null : tracer.caller();
   }
 
   /** Creates an unsent copy of a command, for another session. */
   PendingSessionCommand(PendingSessionCommand original) {
+    super(original.kind, original.future, original.deadlineNanos);
     this.command = original.command;
-    this.future = original.future;
-    this.deadlineNanos = original.deadlineNanos;
     this.traceContext = original.traceContext;
   }
 
-  /** Records the refusal of one attempt. */
-  void onRefused(NodeId from, Refusal refusal) {
-    if (refusal.code().outcome() == Outcome.NOT_APPLIED) {
-      unresolvedSends--;
-      overwritten |= refusal.code() == RefusalCode.NOT_COMMITTED;
-      errors = errors.withRefusal(from, refusal);
-    }
+  @Override
+  void onRefused(@Nullable NodeId from, Refusal refusal) {
+    super.onRefused(from, refusal);
+    overwritten |= refusal.code() == RefusalCode.NOT_COMMITTED;
   }
 
   /** Returns true if the call has timed out, given the time of the session's latest result. */
@@ -110,20 +84,9 @@ final class PendingSessionCommand {
    * @param overload the refusal that is holding back the session's commands, if any
    */
   ConsensusException timeOut(@Nullable Refusal overload) {
-    if (unresolvedSends > 0) {
-      timedOut = true;
-      // Copy the command, because the caller may reuse its array after the timeout.
-      command = command.clone();
-      return abortError(
-          RefusalCode.INDETERMINATE,
-          "timed out waiting for a response; the command is still being retried");
-    }
-    Refusal own = errors.summary();
-    Refusal known = own == null ? overload : own;
-    return errorOf(
-        known == null
-            ? Refusal.of(RefusalCode.NOT_READY, "the command timed out before it could be sent")
-            : known);
+    timedOut = unresolvedSends > 0;
+    return timeoutError(
+        "timed out waiting for a response; the command is still being retried", overload);
   }
 
   /** Returns true if the command was abandoned, so that the group must skip its sequence number. */
@@ -139,36 +102,10 @@ final class PendingSessionCommand {
     return mayApply() || overwritten;
   }
 
-  /** Returns true if the command may have been applied, or still may be. */
-  boolean mayApply() {
-    return unresolvedSends > 0 || hasRetryTicket;
-  }
-
-  /**
-   * Returns the exception with which to fail this call after a replica has permanently rejected it.
-   */
-  ConsensusException errorOf(Refusal refusal) {
-    if (!mayApply()) {
-      return ClientErrorMapper.ofCommand(refusal);
-    }
-    return unresolvedSends > 0
-        ? ClientErrorMapper.afterUnansweredAttempt(refusal)
-        : ClientErrorMapper.withTicket(refusal);
-  }
-
   /** Returns the error for a call whose session has expired. */
   ConsensusException expiryError(long session, Refusal refusal) {
     return mayApplyBeforeExpiry()
         ? new Indeterminate("session " + session + " expired while the command was in flight")
         : ClientErrorMapper.ofCommand(refusal);
-  }
-
-  /** Returns the error for a call that has timed out or is being aborted. */
-  ConsensusException abortError(RefusalCode codeIfUnsent, String reason) {
-    Refusal refusal = errors.summary();
-    return ClientErrorMapper.ofCommand(
-        Refusal.of(
-            mayApply() ? RefusalCode.INDETERMINATE : codeIfUnsent,
-            reason + (refusal == null ? "" : "; last error: " + refusal.text())));
   }
 }

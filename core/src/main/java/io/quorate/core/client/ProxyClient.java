@@ -48,14 +48,12 @@ public record ProxyClient(
       Nonce nonce, SessionOptions options, long timeoutNanos) {
     byte[] payload = OpenSessionCommand.encodeRequest(nonce, options);
     return forward(
-        RetryingCall.Request.of(CommandKind.OPEN_SESSION, payload),
-        RetryingCall.Kind.COMMAND,
-        timeoutNanos);
+        RetryingCall.Request.of(CommandKind.OPEN_SESSION, payload), CallKind.COMMAND, timeoutNanos);
   }
 
   /** Closes a session. */
   public CompletableFuture<Receipt> closeSession(SessionRef session, long timeoutNanos) {
-    return forward(session.closeRequest(), RetryingCall.Kind.COMMAND, timeoutNanos);
+    return forward(session.closeRequest(), CallKind.COMMAND, timeoutNanos);
   }
 
   /** Submits a command that the caller has numbered. */
@@ -65,23 +63,21 @@ public record ProxyClient(
         (gateway, sink, tag) ->
             session.submit(
                 gateway, sequence, firstPending, command, new StaleSequenceSink(sink), tag),
-        RetryingCall.Kind.COMMAND,
+        CallKind.COMMAND,
         timeoutNanos);
   }
 
   /** Submits a command without a session. It is not resent once it may have been logged. */
   public CompletableFuture<Receipt> submitOnce(byte[] command, long timeoutNanos) {
     return forward(
-        RetryingCall.Request.of(CommandKind.PLAIN, command),
-        RetryingCall.Kind.COMMAND_ONCE,
-        timeoutNanos);
+        RetryingCall.Request.of(CommandKind.PLAIN, command), CallKind.COMMAND_ONCE, timeoutNanos);
   }
 
   /** Performs a linearizable read. */
   public CompletableFuture<Receipt> read(byte[] query, long timeoutNanos) {
     return forward(
         (gateway, sink, tag) -> gateway.read(ReadConsistency.LINEARIZABLE, query, sink, tag),
-        RetryingCall.Kind.READ,
+        CallKind.READ,
         timeoutNanos);
   }
 
@@ -94,7 +90,7 @@ public record ProxyClient(
   }
 
   private CompletableFuture<Receipt> forward(
-      RetryingCall.Request request, RetryingCall.Kind kind, long timeoutNanos) {
+      RetryingCall.Request request, CallKind kind, long timeoutNanos) {
     // The client leaves a hung leader only when an attempt times out. That never happens if callers
     // have short deadlines or no sessions, so start with the leader that the replica knows.
     return client

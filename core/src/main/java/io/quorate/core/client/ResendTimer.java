@@ -2,9 +2,10 @@
 
 package io.quorate.core.client;
 
+import static io.quorate.core.client.ClientTimer.NEVER;
+
 /** Decides when a session resends its pending commands. Guarded by the session's lock. */
 final class ResendTimer {
-  private static final long NEVER = Long.MAX_VALUE;
   private static final int DOUBLINGS_MAX = 2;
 
   /**
@@ -16,15 +17,17 @@ final class ResendTimer {
   private static final long PAUSE_NANOS_PER_BYTE = 1_000;
 
   private final SendWindow window;
+  private final ClientTimer.Entry session;
   private final long attemptNanos;
   private final long probeDelayNanos;
   private long resendNanos = NEVER;
   private long progressNanos;
-  private long turnDueNanos = NEVER;
   private int backoffExponent;
 
-  ResendTimer(SendWindow window, long attemptNanos, long probeDelayNanos) {
+  ResendTimer(
+      SendWindow window, ClientTimer.Entry session, long attemptNanos, long probeDelayNanos) {
     this.window = window;
+    this.session = session;
     this.attemptNanos = attemptNanos;
     this.probeDelayNanos = probeDelayNanos;
   }
@@ -35,6 +38,7 @@ final class ResendTimer {
 
   void schedule(long atNanos) {
     resendNanos = atNanos;
+    session.runBy(atNanos);
   }
 
   /** A local event must not postpone a timeout, or a series of them would prevent the resend. */
@@ -53,16 +57,12 @@ final class ResendTimer {
     backoffExponent = 0;
   }
 
-  /**
-   * Updates the timer before a call is added. Returns true if the client's timer task must be
-   * woken, because it would otherwise run too late for this call.
-   */
-  boolean onSubmit(long nowNanos, long deadlineNanos) {
-    boolean idle = window.size() == 0;
-    if (idle) {
+  /** Updates the timer before a call is added. */
+  void onSubmit(long nowNanos, long deadlineNanos) {
+    if (window.size() == 0) {
       restart(nowNanos);
     }
-    return turnDueNanos > deadlineNanos || (idle && turnDueNanos > nowNanos + pollNanos());
+    session.runBy(Math.min(deadlineNanos, nowNanos + probeDelayNanos));
   }
 
   /**
@@ -78,7 +78,7 @@ final class ResendTimer {
     boolean timedOut = isAwaitingResponse() && nowNanos - progressNanos >= timeoutNanos();
     if (timedOut) {
       backoffExponent = Math.min(backoffExponent + 1, DOUBLINGS_MAX);
-      schedule(nowNanos);
+      resendNanos = nowNanos;
     }
     return timedOut;
   }
@@ -102,35 +102,21 @@ final class ResendTimer {
   }
 
   /**
-   * Returns the time at which the session's timers must run next, which is no later than {@code
-   * latestNanos}.
+   * Returns when the session must run next, which is no later than {@code latestNanos}. A session
+   * with commands runs at least once per probe delay, so that responses need not reschedule it.
    */
-  long nextDeadline(long nowNanos, boolean hadCalls, long latestNanos) {
+  long nextDeadline(long nowNanos, long latestNanos) {
     long due = Math.min(latestNanos, resendNanos);
-    if (hadCalls && !isScheduled()) {
+    if (isAwaitingResponse()) {
       due = Math.min(due, progressNanos + timeoutNanos());
-      due = Math.min(due, Math.max(progressNanos, nowNanos) + probeDelayNanos);
     }
-    // Keep polling for a while after the last response, so that the next call does not have to wake
-    // the timer thread.
-    if (hadCalls || nowNanos - progressNanos < attemptNanos) {
-      due = Math.min(due, nowNanos + pollNanos());
-    }
-    turnDueNanos = Math.max(due, nowNanos + 1);
-    return turnDueNanos;
-  }
-
-  /** Returns true if nothing is pending, and the polling after the last response has ended. */
-  boolean isIdle(long nowNanos) {
-    return window.size() == 0 && !isScheduled() && nowNanos - progressNanos >= attemptNanos;
+    long probeNanos =
+        (nowNanos - progressNanos < probeDelayNanos ? progressNanos : nowNanos) + probeDelayNanos;
+    return window.size() == 0 ? due : Math.min(due, probeNanos);
   }
 
   private boolean isAwaitingResponse() {
     return window.size() > 0 && !isScheduled();
-  }
-
-  private long pollNanos() {
-    return attemptNanos / 4;
   }
 
   /**

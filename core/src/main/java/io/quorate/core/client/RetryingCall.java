@@ -5,7 +5,6 @@ package io.quorate.core.client;
 import io.quorate.api.NodeId;
 import io.quorate.api.Receipt;
 import io.quorate.api.error.ConsensusException;
-import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.api.error.Indeterminate;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
@@ -15,7 +14,9 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.time.Backoff;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,26 +29,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the result type
  */
-final class RetryingCall<T> implements ReplySink {
+final class RetryingCall<T> extends PendingCall<T> implements ReplySink, ClientTimer.Task {
   /** A longer pause after a hung replica would keep the call from a working one for too long. */
   private static final int BACKOFF_DOUBLINGS_MAX = 2;
-
-  /** The type of call, which determines routing and retries. */
-  enum Kind {
-    /** An idempotent command. */
-    COMMAND,
-    /** A command that must not be resent once it may have been logged. */
-    COMMAND_ONCE,
-    /**
-     * A session command that is resubmitted from a retry ticket. An earlier process may already
-     * have sent it.
-     */
-    TICKET_RETRY,
-    /** A read that is routed to the leader. */
-    READ,
-    /** A read that any replica can serve. */
-    READ_ANYWHERE
-  }
 
   /** Sends the call to a replica. */
   interface Request {
@@ -61,149 +45,95 @@ final class RetryingCall<T> implements ReplySink {
 
   private final CallScheduler scheduler;
   private final Request request;
-  private final Kind kind;
   private final Function<Receipt, T> result;
-  private final ResponseFuture<T> future;
-  private final long deadlineNanos;
   private final Backoff backoff;
+  private final ClientTimer.Entry timer;
 
-  private final CallQueue.Place place = new CallQueue.Place(this);
+  /** Guarded by the queue. */
+  CallQueue.State place = CallQueue.State.NEW;
 
-  /**
-   * Null for session and admin requests, which never wait in the client. Set before the call
-   * starts.
-   */
+  /** Null for session and admin requests, which never wait in the client. Set by {@link #start}. */
   private @Nullable CallQueue queue;
 
-  /** Replaces the presumed leader in the first attempt. Set before the call starts. */
-  private @Nullable NodeId firstTarget;
-
-  private volatile boolean leftQueue;
-  private long sentNanos;
-  private long attempt;
   private @Nullable NodeId target;
+  private long attempt;
+  private long sentNanos;
+  private boolean inFlight;
+
+  /** When the attempt in flight times out, or else when the next one starts. */
+  private long dueNanos = ClientTimer.NEVER;
+
   private boolean ended;
 
   /** Whether the call's failure is decided. No further attempt may start after that. */
   private boolean failed;
 
-  private boolean inFlight;
   private int timeouts;
   private @Nullable NodeId lastTimedOut;
-
-  /** The attempts that may still be applied, or have been. */
-  private int unresolved;
-
-  private CallErrors errors = CallErrors.NONE;
 
   /**
    * Creates a call without sending it.
    *
    * @param result converts the receipt to the caller's result; called once
-   * @param future the future to complete
    */
   RetryingCall(
       CallScheduler scheduler,
       Request request,
-      Kind kind,
+      CallKind kind,
       Function<Receipt, T> result,
       ResponseFuture<T> future,
-      long deadlineNanos,
-      Backoff backoff) {
+      long deadlineNanos) {
+    super(kind, future, deadlineNanos);
     this.scheduler = scheduler;
     this.request = request;
-    this.kind = kind;
     this.result = result;
-    this.future = future;
-    this.deadlineNanos = deadlineNanos;
-    this.backoff = backoff;
-  }
-
-  long deadlineNanos() {
-    return deadlineNanos;
-  }
-
-  /** Returns true if the call is complete or cancelled. */
-  boolean isDone() {
-    return future.hasOutcome();
-  }
-
-  /** Like {@link #isDone}, but also frees the place of a call that its caller has cancelled. */
-  boolean releaseIfDone() {
-    boolean done = isDone();
-    if (done) {
-      leaveQueue();
-    }
-    return done;
-  }
-
-  private void leaveQueue() {
-    if (queue != null && !leftQueue) {
-      leftQueue = true;
-      if (queue.leave(place)) {
-        scheduler.wake();
-      }
-    }
-  }
-
-  /** Leaves the queue after a final answer, which lets it send more calls at once. */
-  private void leaveQueueAnswered(long sent) {
-    if (queue != null) {
-      leftQueue = true;
-      if (queue.onResult(place, sent, scheduler.nowNanos())) {
-        scheduler.wake();
-      }
-    }
-  }
-
-  void throttleWith(CallQueue callQueue) {
-    queue = callQueue;
-  }
-
-  void sendFirstTo(NodeId node) {
-    firstTarget = node;
-  }
-
-  /** Sends the first attempt, unless the call must wait in its queue. */
-  void start(long nowNanos) {
-    if (queue == null || queue.enter(place, nowNanos)) {
-      send(nowNanos);
-    }
+    this.backoff = scheduler.newBackoff();
+    this.timer = scheduler.timer().new Entry(this);
   }
 
   /**
-   * Returns true if the replica is working towards this attempt, so a resend would only add load.
+   * Sends the first attempt, unless the call must wait in its queue.
+   *
+   * @param firstTarget replaces the presumed leader in the first attempt
    */
-  synchronized boolean isQueuedAtReplica(long number, long nowNanos) {
-    return number == attempt
-        && !isDone()
-        && queue != null
-        && queue.isAnsweringEarlierCalls(sentNanos, nowNanos);
+  CompletableFuture<T> start(
+      @Nullable CallQueue waitIn, @Nullable NodeId firstTarget, long nowNanos) {
+    queue = waitIn;
+    target = firstTarget;
+    scheduler.checkAbandonedCall(nowNanos);
+    String closed =
+        timer.start(Math.min(deadlineNanos, nowNanos + scheduler.attemptTimeoutNanos()));
+    if (closed != null) {
+      // The caller has no callbacks yet, so no executor is needed.
+      future.completeExceptionally(closedError(closed));
+    } else if (waitIn == null || waitIn.enter(this, nowNanos)) {
+      send(nowNanos);
+    }
+    return future;
   }
 
-  @Override
-  public Object client() {
-    return scheduler;
-  }
-
-  void send(long nowNanos) {
+  private void send(long nowNanos) {
     NodeId node =
-        kind == Kind.READ_ANYWHERE ? scheduler.router().readReplica() : scheduler.router().leader();
+        kind == CallKind.READ_ANYWHERE
+            ? scheduler.router().readReplica()
+            : scheduler.router().leader();
+    long timeoutAtNanos = nowNanos + scheduler.attemptTimeoutNanos();
     long number;
     synchronized (this) {
-      if (failed || isDone()) {
+      if (failed || future.hasOutcome()) {
         return;
       }
       number = ++attempt;
-      if (number == 1 && firstTarget != null) {
-        node = firstTarget;
+      if (number == 1 && target != null) {
+        node = target;
       }
       target = node;
       sentNanos = nowNanos;
+      dueNanos = timeoutAtNanos;
       inFlight = true;
-      unresolved++;
+      unresolvedSends++;
     }
-    scheduler.trackAttempt(this, number, nowNanos);
+    timer.runBy(timeoutAtNanos);
     try {
       Gateway gateway = scheduler.router().gateway(node);
       request.send(gateway, this, number);
@@ -214,41 +144,63 @@ final class RetryingCall<T> implements ReplySink {
     }
   }
 
-  /** Returns true if the current attempt is waiting for this replica. */
-  synchronized boolean isWaitingFor(NodeId node) {
-    return inFlight && node.equals(target);
+  /** Sends a call that has waited in its queue. */
+  void resume(long nowNanos) {
+    if (!expire(nowNanos)) {
+      send(nowNanos);
+    }
+  }
+
+  @Override
+  public long run(long nowNanos) {
+    if (expire(nowNanos)) {
+      return ClientTimer.NEVER;
+    }
+    boolean timedOut;
+    long number;
+    synchronized (this) {
+      if (nowNanos >= dueNanos && inFlight && isQueuedAtReplica(nowNanos)) {
+        dueNanos = nowNanos + scheduler.attemptTimeoutNanos();
+      }
+      if (nowNanos < dueNanos) {
+        return Math.min(dueNanos, deadlineNanos);
+      }
+      dueNanos = ClientTimer.NEVER;
+      timedOut = inFlight;
+      number = attempt;
+    }
+    if (timedOut) {
+      onAttemptTimeout(number);
+    } else {
+      send(nowNanos);
+    }
+    return deadlineNanos;
   }
 
   /**
-   * Returns true if the call has expired or was cancelled while its first attempt is unanswered.
+   * Returns true if the replica is working towards this attempt, so a resend would only add load.
    */
-  synchronized boolean isAbandoned() {
-    return attempt == 1 && inFlight && !ended && isDone();
+  private boolean isQueuedAtReplica(long nowNanos) {
+    return queue != null && queue.isAnsweringEarlierCalls(sentNanos, nowNanos);
   }
 
-  /** Sends later calls elsewhere if the replica still has not served this abandoned one. */
-  synchronized void failOverIfUnanswered(long nowNanos) {
-    if (!isAbandoned() || (queue != null && queue.isAnsweringEarlierCalls(sentNanos, nowNanos))) {
-      return;
+  @Override
+  public void onLeaderReplaced(NodeId unresponsive) {
+    long number;
+    synchronized (this) {
+      if (!inFlight || !unresponsive.equals(target)) {
+        return;
+      }
+      number = attempt;
     }
-    failOver(Objects.requireNonNull(target), null);
+    onAttemptTimeout(number);
   }
 
-  /** Returns true if the call can be retried without a backoff. */
-  private boolean failOver(NodeId node, @Nullable NodeId hint) {
-    if (kind != Kind.READ_ANYWHERE) {
-      return scheduler.router().failOver(node, hint);
-    }
-    scheduler.router().rotateReadReplica(node);
-    return true;
-  }
-
-  /** Handles the timeout of an attempt. */
-  void onAttemptTimeout(long number) {
+  private void onAttemptTimeout(long number) {
     long pause;
     String text;
     synchronized (this) {
-      if (number != attempt || isDone() || kind == Kind.COMMAND_ONCE) {
+      if (number != attempt || future.hasOutcome() || kind == CallKind.COMMAND_ONCE) {
         return; // A COMMAND_ONCE call is never resent, so it keeps waiting until its deadline.
       }
       // Back off exponentially. Each attempt may add a log entry, which would make an overloaded
@@ -267,7 +219,7 @@ final class RetryingCall<T> implements ReplySink {
   }
 
   @Override
-  public void done(long tag, long index, long epoch, byte[] result) {
+  public void done(long tag, long index, long epoch, byte[] bytes) {
     long sent;
     synchronized (this) {
       if (ended) {
@@ -276,10 +228,10 @@ final class RetryingCall<T> implements ReplySink {
       ended = true;
       sent = sentNanos;
     }
-    leaveQueueAnswered(sent);
+    releaseAnswered(sent);
     T value;
     try {
-      value = this.result.apply(new Receipt(index, epoch, result));
+      value = result.apply(new Receipt(index, epoch, bytes));
     } catch (RuntimeException e) {
       future.setFailure(new Indeterminate("cannot decode the response: " + e));
       return;
@@ -289,52 +241,46 @@ final class RetryingCall<T> implements ReplySink {
 
   @Override
   public void refused(long tag, Refusal refusal) {
+    RefusalAction action = RefusalAction.of(refusal);
     if (releaseIfDone()) {
       synchronized (this) {
-        inFlight &= RefusalAction.of(refusal).failsOver(); // See failOverIfUnanswered.
+        inFlight &= action.failsOver(); // See failOverIfUnanswered.
       }
       return;
     }
-    RefusalAction action = RefusalAction.of(refusal);
-    boolean notApplied = refusal.code().outcome() == Outcome.NOT_APPLIED;
-    boolean isFinal;
-    boolean unknown;
+    ConsensusException failure = null;
     long sent;
     synchronized (this) {
-      // Keep the error for the failure message, even if it is from an earlier attempt.
-      errors = errors.withRefusal(tag == attempt ? target : null, refusal);
-      if (notApplied) {
-        unresolved--;
-      }
-      // A full disk may have been freed since an earlier attempt. Other errors are likely to recur.
-      isFinal =
-          (action == RefusalAction.SKIP ? tag == attempt : !action.retries())
-              || (kind == Kind.COMMAND_ONCE && refusal.code() == RefusalCode.INDETERMINATE);
-      failed |= isFinal;
-      inFlight &= !isFinal;
-      unknown = kind == Kind.COMMAND && notApplied && unresolved > 0;
+      onRefused(tag == attempt ? target : null, refusal);
       sent = sentNanos;
-      if (isFinal && action.failsOver()) {
-        failOver(Objects.requireNonNull(target), refusal.leader());
+      // A full disk may have been freed since an earlier attempt. Other errors are likely to recur.
+      if ((action == RefusalAction.SKIP ? tag == attempt : !action.retries())
+          || (kind == CallKind.COMMAND_ONCE && refusal.code() == RefusalCode.INDETERMINATE)) {
+        failed = true;
+        inFlight = false;
+        failure = errorOf(refusal);
+        if (action.failsOver()) {
+          failOver(refusal.leader());
+        }
       }
     }
-    if (!isFinal) {
+    if (failure == null) {
       retry(tag, refusal, 0);
       return;
     }
     if (action == RefusalAction.SKIP) {
-      leaveQueueAnswered(sent);
+      releaseAnswered(sent);
+    } else {
+      release();
     }
-    leaveQueue();
-    future.setFailure(
-        unknown ? ClientErrorMapper.afterUnansweredAttempt(refusal) : errorOf(refusal));
+    future.setFailure(failure);
   }
 
   private void retry(long tag, Refusal refusal, long minDelayNanos) {
     RefusalAction action = RefusalAction.of(refusal);
-    long pause;
+    long now = scheduler.nowNanos();
     synchronized (this) {
-      if (tag != attempt || failed || isDone()) {
+      if (tag != attempt || failed || future.hasOutcome()) {
         return;
       }
       // Advance the attempt number, so that a late error from this attempt causes no further retry.
@@ -343,75 +289,106 @@ final class RetryingCall<T> implements ReplySink {
       if (refusal.code() == RefusalCode.NOT_LEADER && refusal.leader() == null) {
         timeouts = 0; // The call waits for an election, not for a slow leader.
       }
-      pause = minDelayNanos + action.pauseNanos(backoff);
-      NodeId node = target;
-      boolean elsewhere = node == null || (action.failsOver() && failOver(node, refusal.leader()));
+      long pause = minDelayNanos + action.pauseNanos(backoff);
+      boolean elsewhere = action.failsOver() && failOver(refusal.leader());
       if (elsewhere && action == RefusalAction.REDIRECT && backoff.trySkip()) {
         pause = 0;
       }
+      boolean queued =
+          action == RefusalAction.THROTTLE
+              && queue != null
+              && queue.onOverloaded(this, refusal, now);
+      dueNanos = queued ? ClientTimer.NEVER : now + pause;
+      timer.runBy(dueNanos);
     }
-    if (action == RefusalAction.THROTTLE
-        && queue != null
-        && queue.onOverloaded(place, refusal, scheduler.nowNanos())) {
-      return;
+  }
+
+  /** Leaves the current target. Returns true if the call can be retried without a backoff. */
+  private boolean failOver(@Nullable NodeId hint) {
+    NodeId node = Objects.requireNonNull(target);
+    if (kind != CallKind.READ_ANYWHERE) {
+      return scheduler.router().failOver(node, hint);
     }
-    scheduler.retryLater(this, pause);
+    scheduler.router().rotateReadReplica(node);
+    return true;
   }
 
   @Override
   public void flush() {}
 
-  /** Fails the call if its deadline has passed. Returns true if the call is complete. */
-  boolean expire(long nowNanos) {
-    if (releaseIfDone()) {
-      return true;
-    }
-    if (nowNanos < deadlineNanos) {
-      return false;
-    }
-    abort("timed out waiting for a response", /* closing= */ false);
-    return true;
+  @Override
+  public Object client() {
+    return scheduler;
   }
 
   synchronized @Nullable Refusal lastError() {
     return errors.summary();
   }
 
-  /**
-   * Fails a call that was never sent. The caller has no callbacks yet, so no executor is needed.
-   */
-  void rejectAsClosed(String reason) {
-    future.completeExceptionally(errorOf(Refusal.of(RefusalCode.CLOSED, reason)));
+  /** Fails the call if its deadline has passed. Returns true if the call is complete. */
+  private boolean expire(long nowNanos) {
+    if (nowNanos >= deadlineNanos && !future.hasOutcome()) {
+      Refusal overload = queue == null ? null : queue.lastRefusal();
+      fail(() -> timeoutError("timed out waiting for a response", overload));
+    }
+    return releaseIfDone();
   }
 
-  /** Fails the call immediately, because it has timed out or its client is closing. */
-  void abort(String reason, boolean closing) {
-    Refusal verdict;
+  @Override
+  public void abort(String reason) {
+    fail(() -> closedError(reason));
+  }
+
+  private void fail(Supplier<ConsensusException> error) {
+    ConsensusException failure;
     synchronized (this) {
       failed = true;
-      Refusal refusal = attempt == 0 && queue != null ? queue.lastRefusal() : errors.summary();
-      boolean open = unresolved > 0;
-      if (closing && (!open || kind == Kind.READ || kind == Kind.READ_ANYWHERE)) {
-        verdict = Refusal.of(RefusalCode.CLOSED, reason);
-      } else if (open || refusal == null) {
-        verdict = Refusal.of(RefusalCode.INDETERMINATE, reason + lastErrorSuffix(refusal));
-      } else {
-        verdict = refusal;
+      failure = error.get();
+    }
+    release();
+    future.setFailure(failure);
+  }
+
+  /** Returns true if the call is complete or cancelled, and then frees its places. */
+  private boolean releaseIfDone() {
+    if (!future.hasOutcome()) {
+      return false;
+    }
+    release();
+    synchronized (this) {
+      if (isAbandoned()) {
+        scheduler.onAbandoned(this, sentNanos + scheduler.attemptTimeoutNanos());
       }
     }
-    leaveQueue();
-    future.setFailure(errorOf(verdict));
+    return true;
   }
 
-  private ConsensusException errorOf(Refusal refusal) {
-    return switch (kind) {
-      case COMMAND, COMMAND_ONCE -> ClientErrorMapper.ofCommand(refusal);
-      case TICKET_RETRY -> ClientErrorMapper.ofTicketRetry(refusal);
-      case READ, READ_ANYWHERE -> ClientErrorMapper.ofRead(refusal);
-    };
+  private void release() {
+    timer.stop();
+    if (queue != null && queue.leave(this)) {
+      scheduler.wake();
+    }
   }
 
-  private static String lastErrorSuffix(@Nullable Refusal refusal) {
-    return refusal == null ? "" : "; last error: " + refusal.text();
+  /** Like {@link #release}, after a final answer, which lets the queue send more calls at once. */
+  private void releaseAnswered(long sent) {
+    timer.stop();
+    if (queue != null && queue.onResult(this, sent, scheduler.nowNanos())) {
+      scheduler.wake();
+    }
+  }
+
+  /**
+   * Returns true if the first attempt of a call that has expired or was cancelled is unanswered.
+   */
+  private boolean isAbandoned() {
+    return attempt == 1 && inFlight && !ended;
+  }
+
+  /** Sends later calls elsewhere if the replica still has not served this abandoned one. */
+  synchronized void failOverIfUnanswered(long nowNanos) {
+    if (isAbandoned() && !isQueuedAtReplica(nowNanos)) {
+      failOver(null);
+    }
   }
 }

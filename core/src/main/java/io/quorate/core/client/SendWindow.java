@@ -42,11 +42,11 @@ final class SendWindow {
   /** Calls that wait because the window is full. */
   private final WaitingCommands overflow = new WaitingCommands();
 
-  private long lowestSequence;
-  private long nextSequence;
+  private long lowestSequence = 1;
+  private long nextSequence = 1;
 
   // The next sequence number to send in the current attempt, and the bytes that are in flight.
-  private long nextUnsent;
+  private long nextUnsent = 1;
   private long sentBytes;
   private int sentCalls;
   private long sentBytesLimit = SENT_BYTES_INITIAL;
@@ -65,13 +65,7 @@ final class SendWindow {
   private boolean draining;
 
   SendWindow(
-      long firstSequence,
-      int capacity,
-      Backlog.Totals totals,
-      Consumer<PendingSessionCommand> onSequenceAssigned) {
-    this.lowestSequence = firstSequence;
-    this.nextSequence = firstSequence;
-    this.nextUnsent = firstSequence;
+      int capacity, Backlog.Totals totals, Consumer<PendingSessionCommand> onSequenceAssigned) {
     this.capacity = capacity;
     this.shedder = new LoadShedder(totals, capacity);
     this.onSequenceAssigned = onSequenceAssigned;

@@ -17,7 +17,6 @@ import java.util.function.ToLongFunction;
 final class SessionFailureHandler {
   private final ClientSession session;
   private final Object lock;
-  private final SessionManager sessions;
   private final CallScheduler scheduler;
   private final SendWindow window;
   private final ResendTimer timer;
@@ -28,7 +27,6 @@ final class SessionFailureHandler {
   SessionFailureHandler(
       ClientSession session,
       Object lock,
-      SessionManager sessions,
       CallScheduler scheduler,
       SendWindow window,
       ResendTimer timer,
@@ -37,7 +35,6 @@ final class SessionFailureHandler {
       Backoff backoff) {
     this.session = session;
     this.lock = lock;
-    this.sessions = sessions;
     this.scheduler = scheduler;
     this.window = window;
     this.timer = timer;
@@ -144,15 +141,10 @@ final class SessionFailureHandler {
 
   private void resendAfter(Attempt from, ToLongFunction<Backoff> pause) {
     synchronized (lock) {
-      if (!from.isCurrent()) {
-        return;
-      }
-      if (!timer.isScheduled()) {
-        session.unpark();
+      if (from.isCurrent() && !timer.isScheduled()) {
         timer.schedule(pause.applyAsLong(backoff) + scheduler.nowNanos());
       }
     }
-    scheduler.wake();
   }
 
   private void onSessionExpired(long sequence, Refusal refusal) {
@@ -161,7 +153,7 @@ final class SessionFailureHandler {
     synchronized (lock) {
       PendingSessionCommand refused = window.unanswered(sequence);
       if (lifecycle.expiresWith(refused)) {
-        sessions.remove(session);
+        session.stop();
         failed = lifecycle.expire(refusal);
       } else if (refused != null) {
         failed = List.of(refused);

@@ -25,11 +25,10 @@ final class SessionLifecycle {
   private boolean unreachable;
   private boolean shared;
 
-  SessionLifecycle(long id, SendWindow window, @Nullable ManagedSession owner, boolean resumed) {
+  SessionLifecycle(long id, SendWindow window, @Nullable ManagedSession owner) {
     this.id = id;
     this.window = window;
     this.owner = owner;
-    this.shared = resumed;
   }
 
   boolean hasEnded() {
@@ -48,7 +47,7 @@ final class SessionLifecycle {
     shared |= call.hasRetryTicket;
   }
 
-  /** Returns true if another client may need the session: it was resumed or has issued a ticket. */
+  /** Returns true if another client may need the session: it has issued a ticket. */
   boolean isShared() {
     return shared;
   }

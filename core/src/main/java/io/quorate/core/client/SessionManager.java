@@ -4,63 +4,33 @@ package io.quorate.core.client;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.Receipt;
-import io.quorate.core.port.Clock;
+import io.quorate.api.SessionOptions;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ReplyUtils;
-import io.quorate.core.protocol.Now;
 import io.quorate.core.session.Nonce;
 import io.quorate.core.session.OpenSessionCommand;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds a client's sessions and runs their timers. Only sessions in use are visited in each turn.
- * The others are parked until their next command or keep-alive.
- *
- * <p>Thread-safe. A session may call this class with its own lock held, but not the reverse.
+ * Creates, renews and closes a client's sessions. Thread-safe. A session may call this class with
+ * its own lock held, but not the reverse.
  */
 final class SessionManager {
-  /** A session's place in the schedule. Guarded by the manager. */
-  static final class Slot {
-    private final long ordinal;
-    private long parkedUntilNanos;
-
-    private Slot(long ordinal) {
-      this.ordinal = ordinal;
-    }
-  }
-
   private final CallScheduler calls;
   private final GatewayDirectory directory;
-  private final Clock clock;
-  private final ClientOptions options;
   private final boolean retriesClose;
-  private final TreeSet<ClientSession> active =
-      new TreeSet<>((a, b) -> Long.compare(a.slot.ordinal, b.slot.ordinal));
-  private final TreeSet<ClientSession> parked =
-      new TreeSet<>((a, b) ->
-          a.slot.parkedUntilNanos != b.slot.parkedUntilNanos
-              ? Long.compare(a.slot.parkedUntilNanos, b.slot.parkedUntilNanos)
-              : Long.compare(a.slot.ordinal, b.slot.ordinal));
+  private final AtomicInteger open = new AtomicInteger();
   private final ArrayDeque<CompletableFuture<?>> pendingCloses = new ArrayDeque<>();
-  private long nextOrdinal;
 
-  SessionManager(
-      CallScheduler calls,
-      GatewayDirectory directory,
-      Clock clock,
-      ClientOptions options,
-      boolean retriesClose) {
+  SessionManager(CallScheduler calls, GatewayDirectory directory, boolean retriesClose) {
     this.calls = calls;
     this.directory = directory;
-    this.clock = clock;
-    this.options = options;
     this.retriesClose = retriesClose;
   }
 
@@ -68,80 +38,29 @@ final class SessionManager {
     return new Nonce(calls.nextRandom(), calls.nextRandom());
   }
 
-  synchronized Slot newSlot() {
-    return new Slot(nextOrdinal++);
-  }
-
   @Nullable GroupId group() {
     return directory.group();
   }
 
-  /** Creates the client side of a session that is open in the group. */
+  /** Creates the client side of a session that the group has opened. */
   ClientSession register(
-      @Nullable OpenSessionCommand openCommand,
+      Nonce nonce,
+      SessionOptions options,
       OpenSessionCommand.OpenResult opened,
-      long nextSequence,
       @Nullable ManagedSession owner) {
-    var session =
-        new ClientSession(this, calls, owner, openCommand, opened, nextSequence, clock, options);
-    synchronized (this) {
-      active.add(session);
-    }
-    String closedReason = calls.closedReason();
-    if (closedReason != null) {
-      // The client was closed while the session was being opened.
-      session.abort(closedReason);
-    }
-    calls.wake();
+    var command = new OpenSessionCommand(nonce, options.order(), opened.ttlNanos());
+    var session = new ClientSession(this, calls, owner, command, opened);
+    open.incrementAndGet();
+    session.start();
     return session;
   }
 
-  synchronized void park(ClientSession session, long untilNanos) {
-    if (active.remove(session)) {
-      session.slot.parkedUntilNanos = untilNanos;
-      parked.add(session);
-    }
+  void onEnded() {
+    open.decrementAndGet();
   }
 
-  synchronized void unpark(ClientSession session) {
-    if (parked.remove(session)) {
-      active.add(session);
-    }
-  }
-
-  synchronized void remove(ClientSession session) {
-    active.remove(session);
-    parked.remove(session);
-  }
-
-  synchronized boolean isEmpty() {
-    return active.isEmpty() && parked.isEmpty();
-  }
-
-  synchronized int activeCount() {
-    return active.size();
-  }
-
-  /** Runs the timers of the sessions. Returns when they must run again. */
-  long runTimers(Now now) {
-    List<ClientSession> due;
-    long next;
-    synchronized (this) {
-      while (!parked.isEmpty() && parked.first().slot.parkedUntilNanos <= now.monotonicNanos()) {
-        unpark(parked.first());
-      }
-      next = parked.isEmpty() ? Long.MAX_VALUE : parked.first().slot.parkedUntilNanos;
-      due = List.copyOf(active);
-    }
-    for (ClientSession session : due) {
-      try {
-        next = Math.min(next, session.runTimers(now));
-      } catch (Throwable e) {
-        // Abort only this session on an unexpected failure, such as running out of memory.
-        session.abort("the session failed: " + e);
-      }
-    }
-    return next;
+  boolean isEmpty() {
+    return open.get() == 0;
   }
 
   Future<Receipt> keepAlive(SessionRef session) {
@@ -176,18 +95,9 @@ final class SessionManager {
   private CompletableFuture<Receipt> send(RetryingCall.Request request) {
     return calls.call(
         request,
-        RetryingCall.Kind.COMMAND,
+        CallKind.COMMAND,
         Function.identity(),
         new ResponseFuture<>(ClientOptions.DIRECT),
         calls.timeoutNanos());
-  }
-
-  void abortAll(String reason) {
-    List<ClientSession> all;
-    synchronized (this) {
-      all = new ArrayList<>(active);
-      all.addAll(parked);
-    }
-    all.forEach(session -> session.abort(reason));
   }
 }

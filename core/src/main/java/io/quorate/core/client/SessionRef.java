@@ -9,15 +9,12 @@ import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.session.KeepAliveCommand;
 import io.quorate.core.session.Nonce;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies a session in requests. The id alone is ambiguous, because other groups use the same
  * ids, and so does this group after a rollback.
- *
- * @param nonce null if the session was resumed by id
  */
-public record SessionRef(GroupIdentity group, long id, @Nullable Nonce nonce) {
+public record SessionRef(GroupIdentity group, long id, Nonce nonce) {
   void submit(
       Gateway to, long sequence, long acknowledgedBelow, byte[] command, ReplySink sink, long tag) {
     to.submit(

@@ -5,7 +5,6 @@ package io.quorate.core.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.port.Gateway;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -28,7 +27,12 @@ final class ClientRouterTest {
   private static List<NodeId> detour(int size) {
     List<NodeId> nodes = IntStream.rangeClosed(1, size).mapToObj(i -> NodeId.of("n" + i)).toList();
     NodeId leader = nodes.getLast();
-    ClientRouter router = new ClientRouter(new Directory(nodes), new Random(1), 1, node -> {});
+    ClientRouter router =
+        new ClientRouter(
+            new FakeReplicas(nodes.stream().map(NodeId::value).toArray(String[]::new)),
+            new Random(1),
+            1,
+            node -> {});
     router.failOver(router.leader(), leader);
     router.failOver(leader, null);
     List<NodeId> tried = new ArrayList<>();
@@ -37,15 +41,5 @@ final class ClientRouterTest {
       router.failOver(router.leader(), leader);
     }
     return tried;
-  }
-
-  private record Directory(List<NodeId> nodes) implements GatewayDirectory {
-    @Override
-    public Gateway gateway(NodeId node) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void close() {}
   }
 }

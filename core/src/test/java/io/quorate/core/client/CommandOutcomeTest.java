@@ -75,7 +75,7 @@ class CommandOutcomeTest {
         List.of(session.submit(COMMAND), client.submitIdempotent(COMMAND), client.openSession());
     assertThat(replicas.at("n1").take()).hasSize(3);
 
-    rejectOnAllReplicas(code);
+    replicas.refuseAll(code);
     host.advance(TIMEOUT.toMillis() + 1);
 
     assertThat(calls)
@@ -86,7 +86,7 @@ class CommandOutcomeTest {
   @MethodSource("refusals")
   void rejectedCommandWithTicketIsIndeterminate(RefusalCode code) {
     Session session = open();
-    rejectOnAllReplicas(code);
+    replicas.refuseAll(code);
     CompletableFuture<Receipt> call = session.submitRepeatable(COMMAND, ticket -> {});
     host.advance(TIMEOUT.toMillis() + 1);
     assertThat(call.exceptionNow()).isInstanceOf(Indeterminate.class);
@@ -209,7 +209,7 @@ class CommandOutcomeTest {
   @Test
   void commandWithTicketIsIndeterminateAfterClientClose() {
     Session session = open();
-    rejectOnAllReplicas(RefusalCode.NOT_LEADER);
+    replicas.refuseAll(RefusalCode.NOT_LEADER);
     CompletableFuture<Receipt> call = session.submitRepeatable(COMMAND, ticket -> {});
     client.close();
     assertThat(call.exceptionNow()).isInstanceOf(Indeterminate.class);
@@ -320,11 +320,5 @@ class CommandOutcomeTest {
     CompletableFuture<Session> session = client.openSession();
     replicas.at("n1").takeOne().replyWithSession(7, HOUR_NANOS);
     return session.join();
-  }
-
-  private void rejectOnAllReplicas(RefusalCode code) {
-    for (NodeId node : replicas.nodes()) {
-      replicas.at(node.value()).refusal = Refusal.of(code, code.name());
-    }
   }
 }

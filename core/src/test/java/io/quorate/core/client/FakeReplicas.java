@@ -139,7 +139,7 @@ final class FakeReplicas implements GatewayDirectory {
 
   private final Map<NodeId, FakeGateway> fakes = new LinkedHashMap<>();
 
-  /** The result of {@link #followMembers}. */
+  /** The result of {@link #turn}. */
   long followNanos = Long.MAX_VALUE;
 
   /** The result of {@link #chooseReadReplica}. */
@@ -166,6 +166,13 @@ final class FakeReplicas implements GatewayDirectory {
 
   void remove(String name) {
     fakes.remove(NodeId.of(name));
+  }
+
+  /** Makes all replicas refuse every request at once, or record them again if the code is null. */
+  void refuseAll(@Nullable RefusalCode code) {
+    fakes
+        .values()
+        .forEach(fake -> fake.refusal = code == null ? null : Refusal.of(code, code.name()));
   }
 
   /** Removes and returns the requests received by all replicas. */
@@ -196,7 +203,7 @@ final class FakeReplicas implements GatewayDirectory {
   }
 
   @Override
-  public long followMembers() {
+  public long turn(long nowNanos, boolean hasSessions) {
     return followNanos;
   }
 

@@ -25,7 +25,6 @@ import io.quorate.api.error.SessionExpired;
 import io.quorate.api.error.TooManySessions;
 import io.quorate.core.client.FakeReplicas.ReceivedRequest;
 import io.quorate.core.log.CommandKind;
-import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -117,10 +116,10 @@ class LogClientTest {
     CompletableFuture<Receipt> receipt = client.submitIdempotent(bytes("a"));
     for (int millis = 0; millis < 29_700; millis++) {
       host.advance(1);
-      requestsOnAllReplicas().forEach(call -> call.reject(RefusalCode.NOT_LEADER, null));
+      replicas.takeAll().forEach(call -> call.reject(RefusalCode.NOT_LEADER, null));
     }
     host.advance(400);
-    assertThat(requestsOnAllReplicas()).as("requests in flight").hasSize(1);
+    assertThat(replicas.takeAll()).as("requests in flight").hasSize(1);
     assertThatThrownBy(receipt::join).hasCauseInstanceOf(Indeterminate.class);
   }
 
@@ -134,20 +133,6 @@ class LogClientTest {
     assertThatThrownBy(receipt::join)
         .hasCauseInstanceOf(Indeterminate.class)
         .hasMessageContaining("last error: HALTED");
-  }
-
-  @Test
-  void resumedSessionContinuesItsSequence() {
-    Session session = client.resumeSession(8, Duration.ofHours(1), 5);
-    CompletableFuture<Receipt> answer = session.submit(bytes("a"));
-    ReceivedRequest call = replicas.at("n1").takeOne();
-    assertThat(call.session()).isEqualTo(8);
-    assertThat(call.sequence()).isEqualTo(5);
-    call.reply("A");
-    assertThat(answer.join().result()).isEqualTo(bytes("A"));
-    assertThatThrownBy(() -> session.submitRepeatable(bytes("b"), ticket -> {}))
-        .isInstanceOf(UnsupportedOperationException.class)
-        .hasMessageContaining("does not support retry tickets");
   }
 
   @Test
@@ -218,17 +203,17 @@ class LogClientTest {
   @Test
   void unsentCommandTimesOutAsNotApplied() {
     Session session = open(7);
-    rejectOnAllReplicas(RefusalCode.NOT_LEADER);
+    replicas.refuseAll(RefusalCode.NOT_LEADER);
     CompletableFuture<Receipt> first = session.submit(bytes("a"));
     CompletableFuture<Receipt> waits = session.submit(bytes("b"), Duration.ofNanos(1));
-    replyOnAllReplicas();
+    replicas.refuseAll(null);
     host.advance(1);
     assertThatThrownBy(waits::join)
         .hasCauseInstanceOf(NotLeader.class)
         .extracting(failure -> ((ConsensusException) failure.getCause()).outcome())
         .isEqualTo(ConsensusException.Outcome.NOT_APPLIED);
     host.advance(300);
-    List<ReceivedRequest> sent = requestsOnAllReplicas();
+    List<ReceivedRequest> sent = replicas.takeAll();
     assertThat(sent).extracting(ReceivedRequest::payload).doesNotContain("b").contains("a");
     assertThat(first).isNotDone();
   }
@@ -253,13 +238,13 @@ class LogClientTest {
   @Test
   void cancelledUnsentCommandIsNeverSent() {
     Session session = open(7);
-    rejectOnAllReplicas(RefusalCode.NOT_LEADER);
+    replicas.refuseAll(RefusalCode.NOT_LEADER);
     CompletableFuture<Receipt> cancelled = session.submit(bytes("a"));
     CompletableFuture<Receipt> wanted = session.submit(bytes("b"));
     cancelled.cancel(false);
-    replyOnAllReplicas();
+    replicas.refuseAll(null);
     host.advance(300);
-    ReceivedRequest sent = requestsOnAllReplicas().getFirst();
+    ReceivedRequest sent = replicas.takeAll().getFirst();
     assertThat(sent.payload()).isEqualTo("b");
     assertThat(sent.acknowledgedBelow())
         .as("the abandoned sequence number is skipped")
@@ -276,9 +261,7 @@ class LogClientTest {
     cancelled.cancel(false);
     replicas.at("n1").take().forEach(call -> call.reject(RefusalCode.INDETERMINATE, null));
     host.advance(300);
-    assertThat(requestsOnAllReplicas())
-        .extracting(ReceivedRequest::payload)
-        .containsExactly("a", "b");
+    assertThat(replicas.takeAll()).extracting(ReceivedRequest::payload).containsExactly("a", "b");
   }
 
   @Test
@@ -645,9 +628,7 @@ class LogClientTest {
     host.advance(300);
     replicas.at("n2").probes.get(0).reject(RefusalCode.NOT_LEADER, NodeId.of("n1"));
     host.advance(100);
-    assertThat(requestsOnAllReplicas())
-        .as("no resend while the leader hint is unchanged")
-        .isEmpty();
+    assertThat(replicas.takeAll()).as("no resend while the leader hint is unchanged").isEmpty();
     replicas.at("n2").probes.get(0).reject(RefusalCode.NOT_LEADER, NodeId.of("n3"));
     host.advance(300);
     List<ReceivedRequest> again = replicas.at("n3").take();
@@ -684,25 +665,25 @@ class LogClientTest {
     Session session = open(7);
     CompletableFuture<Receipt> receipt = session.submit(bytes("a"));
     replicas.at("n1").takeOne().reject(RefusalCode.INDETERMINATE, null);
-    rejectOnAllReplicas(RefusalCode.NOT_LEADER);
+    replicas.refuseAll(RefusalCode.NOT_LEADER);
     host.advance(31_000);
     assertThatThrownBy(receipt::join).hasCauseInstanceOf(Indeterminate.class);
-    replyOnAllReplicas();
+    replicas.refuseAll(null);
     host.advance(500);
-    assertThat(requestsOnAllReplicas()).extracting(ReceivedRequest::sequence).contains(1L);
+    assertThat(replicas.takeAll()).extracting(ReceivedRequest::sequence).contains(1L);
   }
 
   @Test
   void rejectedCommandFailsAsNotAppliedAndIsNotResent() {
     Session session = open(7);
-    rejectOnAllReplicas(RefusalCode.NOT_LEADER);
+    replicas.refuseAll(RefusalCode.NOT_LEADER);
     CompletableFuture<Receipt> receipt = session.submit(bytes("a"));
     host.advance(31_000);
     assertThatThrownBy(receipt::join).hasCauseInstanceOf(NotLeader.class);
-    replyOnAllReplicas();
+    replicas.refuseAll(null);
     session.submit(bytes("b"));
     host.advance(500);
-    ReceivedRequest next = requestsOnAllReplicas().get(0);
+    ReceivedRequest next = replicas.takeAll().get(0);
     assertThat(next.payload()).isEqualTo("b");
     assertThat(next.acknowledgedBelow())
         .as("the abandoned sequence number is skipped")
@@ -807,7 +788,7 @@ class LogClientTest {
         .extracting(failure -> ((ConsensusException) failure.getCause()).outcome())
         .isEqualTo(ConsensusException.Outcome.NOT_APPLIED);
     host.advance(5_000);
-    assertThat(requestsOnAllReplicas()).isEmpty();
+    assertThat(replicas.takeAll()).isEmpty();
   }
 
   @Test
@@ -840,8 +821,8 @@ class LogClientTest {
   @Test
   void idleClientRefreshesMembership() {
     assertThat(client.turn(host.now())).isEqualTo(Long.MAX_VALUE);
-    replicas.followNanos = 5_000;
-    assertThat(client.turn(host.now())).isEqualTo(host.now().monotonicNanos() + 5_000);
+    replicas.followNanos = host.now().monotonicNanos() + 5_000;
+    assertThat(client.turn(host.now())).isEqualTo(replicas.followNanos);
   }
 
   private Session open(long id) {
@@ -854,24 +835,6 @@ class LogClientTest {
     Duration expiry = chosen ? options.expireAfter() : Duration.ofHours(1);
     replicas.at("n1").takeOne().replyWithSession(id, expiry.toNanos());
     return session.join();
-  }
-
-  private void rejectOnAllReplicas(RefusalCode code) {
-    for (NodeId node : replicas.nodes()) {
-      replicas.at(node.value()).refusal = new Refusal(code, null, code.name());
-    }
-  }
-
-  private void replyOnAllReplicas() {
-    for (NodeId node : replicas.nodes()) {
-      replicas.at(node.value()).refusal = null;
-    }
-  }
-
-  private List<ReceivedRequest> requestsOnAllReplicas() {
-    return replicas.nodes().stream()
-        .flatMap(node -> replicas.at(node.value()).take().stream())
-        .toList();
   }
 
   private static byte[] bytes(String text) {

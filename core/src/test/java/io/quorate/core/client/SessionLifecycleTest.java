@@ -16,7 +16,6 @@ import io.quorate.api.error.TooManySessions;
 import io.quorate.core.client.FakeReplicas.ReceivedRequest;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.session.OpenSessionCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -214,7 +213,7 @@ class SessionLifecycleTest {
     cleaners.forEach(Runnable::run);
     host.advance(100);
     take(CommandKind.SESSION).reply("done");
-    host.advance(1);
+    host.advance(250);
     take(CommandKind.CLOSE_SESSION);
     assertThat(answer).isCompleted();
   }
@@ -230,18 +229,13 @@ class SessionLifecycleTest {
 
   @Test
   void unusedSessionIsNotVisited() {
-    var calls = new CallScheduler(replicas, host, OPTIONS, new SplittableRandom(1), () -> {});
-    var sessions = new SessionManager(calls, replicas, host, OPTIONS, true);
+    Session session = open(7);
     long keepAliveDue = host.now().monotonicNanos() + TTL_NANOS / 3;
-    Session session =
-        sessions.register(null, new OpenSessionCommand.OpenResult(7, TTL_NANOS), 1, null);
     host.advance(2_000);
-    sessions.runTimers(host.now());
-    assertThat(sessions.activeCount()).isZero();
-    assertThat(sessions.runTimers(host.now())).isEqualTo(keepAliveDue);
+    assertThat(client.turn(host.now())).isEqualTo(keepAliveDue);
 
     session.submit(new byte[0]);
-    assertThat(sessions.activeCount()).isOne();
+    assertThat(client.turn(host.now())).isLessThan(keepAliveDue);
   }
 
   private CompletableFuture<Receipt> submit(String command) {

@@ -3,12 +3,10 @@
 package io.quorate.it.plain;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Session;
 import io.quorate.api.SessionOptions;
-import io.quorate.core.client.LogClient;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.SubmitRequest;
@@ -66,9 +64,6 @@ final class SessionOwnershipTest {
 
       assertThat(ann.log().repeat(tickets.getFirst()).join().index()).isEqualTo(index);
       assertProtected(cluster, session.id());
-
-      var guessed = ((LogClient) ben.log()).resumeSession(session.id(), Duration.ofHours(1), 1);
-      assertThatThrownBy(() -> guessed.submit(PUT).join()).hasMessageContaining("another caller");
 
       assertThat(ben.log().repeat(tickets.getFirst()).join().index()).isEqualTo(index);
       assertThat(send(cluster, "n2", CommandKind.SESSION, session.id())).contains("another caller");
