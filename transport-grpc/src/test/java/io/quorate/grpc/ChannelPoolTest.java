@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Attributes;
 import io.grpc.Server;
 import io.grpc.ServerTransportFilter;
+import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.grpc.util.MutableHandlerRegistry;
@@ -15,7 +16,7 @@ import io.quorate.grpc.mux.ChannelPool;
 import io.quorate.grpc.mux.ConnectionTarget;
 import io.quorate.grpc.mux.SharedConnector;
 import io.quorate.grpc.mux.SharedConnector.Lease;
-import io.quorate.grpc.mux.SharedStreamAcceptor;
+import io.quorate.grpc.mux.StreamAcceptor;
 import io.quorate.grpc.proto.health.HealthCheckRequest;
 import io.quorate.grpc.proto.health.HealthCheckResponse;
 import io.quorate.grpc.proto.health.HealthGrpc;
@@ -52,7 +53,11 @@ final class ChannelPoolTest {
 
   private Server listen(int port) throws IOException {
     return NettyServerBuilder.forPort(port)
-        .fallbackHandlerRegistry(new SharedStreamAcceptor(new MutableHandlerRegistry(), 1 << 20))
+        .fallbackHandlerRegistry(
+            new StreamAcceptor(
+                new MutableHandlerRegistry(),
+                (_, stream, _) -> stream.close(Status.UNAVAILABLE),
+                1 << 20))
         .addService(
             new HealthGrpc.HealthImplBase() {
               @Override

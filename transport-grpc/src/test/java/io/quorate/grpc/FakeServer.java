@@ -2,69 +2,65 @@
 
 package io.quorate.grpc;
 
-import io.grpc.InsecureServerCredentials;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.Server;
-import io.grpc.ServerCall;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.util.MutableHandlerRegistry;
-import io.quorate.grpc.mux.SharedStreamAcceptor;
+import io.quorate.grpc.codec.Frame;
+import io.quorate.grpc.codec.FrameStream;
+import io.quorate.grpc.codec.MessageStream;
+import io.quorate.grpc.mux.StreamAcceptor;
 import io.quorate.node.config.Endpoint;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** A gRPC server with a single streaming method that the test implements. */
+/** A gRPC server whose streams never read more than the handshake. */
 public final class FakeServer implements AutoCloseable {
+  private final List<MessageStream<Frame>> streams = new CopyOnWriteArrayList<>();
   private final Server server;
-  private final List<ServerCall<?, ?>> calls = new CopyOnWriteArrayList<>();
 
   /**
    * Starts the server.
    *
-   * @param onFrame called for each frame; it must request the next frame from the call
+   * @param reply returns the response to a handshake, or null for none
    */
-  public <F> FakeServer(MethodDescriptor<F, F> method, BiConsumer<ServerCall<F, F>, F> onFrame) {
-    ServerServiceDefinition.Builder service =
-        ServerServiceDefinition.builder(String.valueOf(method.getServiceName()));
-    service.addMethod(
-        method,
-        (call, headers) -> {
-          calls.add(call);
-          call.sendHeaders(new Metadata());
-          call.request(1);
-          return new ServerCall.Listener<F>() {
-            @Override
-            public void onMessage(F frame) {
-              onFrame.accept(call, frame);
-            }
-          };
-        });
-    var services = new MutableHandlerRegistry();
-    services.addService(service.build());
+  public FakeServer(Supplier<@Nullable FrameStream> reply) throws IOException {
+    var acceptor =
+        new StreamAcceptor(
+            new MutableHandlerRegistry(), (_, stream, _) -> accept(stream, reply), 80 << 20);
     EventLoops loops = EventLoops.get();
-    try {
-      server =
-          NettyServerBuilder.forAddress(
-                  new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                  InsecureServerCredentials.create())
-              .bossEventLoopGroup(loops.group())
-              .workerEventLoopGroup(loops.group())
-              .channelType(loops.serverChannelType())
-              .directExecutor()
-              .fallbackHandlerRegistry(new SharedStreamAcceptor(services, 16 << 20))
-              .build()
-              .start();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    server =
+        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            .bossEventLoopGroup(loops.group())
+            .workerEventLoopGroup(loops.group())
+            .channelType(loops.serverChannelType())
+            .directExecutor()
+            .fallbackHandlerRegistry(acceptor)
+            .build()
+            .start();
+  }
+
+  private void accept(MessageStream<Frame> stream, Supplier<@Nullable FrameStream> reply) {
+    streams.add(stream);
+    stream.start(
+        new MessageStream.Listener<>() {
+          @Override
+          public void onMessage(Frame frame) {
+            Optional.ofNullable(reply.get()).ifPresent(stream::write);
+          }
+
+          @Override
+          public void onReady() {}
+
+          @Override
+          public void onClose(Status status) {}
+        });
   }
 
   /** Returns the server's listen address. */
@@ -74,10 +70,9 @@ public final class FakeServer implements AutoCloseable {
 
   /** Closes all streams with an error to simulate a crash. */
   public void breakStreams() {
-    for (ServerCall<?, ?> call : calls) {
-      call.close(Status.UNAVAILABLE.withDescription("broken by the test"), new Metadata());
-    }
-    calls.clear();
+    streams.forEach(
+        stream -> stream.close(Status.UNAVAILABLE.withDescription("broken by the test")));
+    streams.clear();
   }
 
   @Override

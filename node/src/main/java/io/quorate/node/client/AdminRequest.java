@@ -101,7 +101,7 @@ public record AdminRequest<T>(BiConsumer<Gateway, ReplySink> send, Function<byte
     return null;
   }
 
-  /** Sends the request. If it is refused, the future fails with a {@link ConsensusException}. */
+  /** Sends the request. If it is refused, the future fails with a {@code ConsensusException}. */
   public CompletableFuture<T> sendTo(Gateway replica) {
     var response = new ResponseFuture<T>(ClientOptions.DEFAULT.callbacks());
     send.accept(

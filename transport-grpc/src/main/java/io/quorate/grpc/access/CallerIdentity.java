@@ -2,9 +2,9 @@
 
 package io.quorate.grpc.access;
 
+import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
-import io.grpc.ServerCall;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.protocol.Refusal;
@@ -28,7 +28,7 @@ public final class CallerIdentity {
   private final AccessControl access;
   private final GroupId group;
   private final Supplier<SortedMap<NodeId, Endpoint>> members;
-  private final ServerCall<?, ?> call;
+  private final Attributes connection;
   private final @Nullable String token;
   private @Nullable CertificateNames certificateNames;
   private List<String> hashes = List.of();
@@ -46,12 +46,12 @@ public final class CallerIdentity {
       AccessControl access,
       GroupId group,
       Supplier<SortedMap<NodeId, Endpoint>> members,
-      ServerCall<?, ?> call,
+      Attributes connection,
       Metadata headers) {
     this.access = access;
     this.group = group;
     this.members = members;
-    this.call = call;
+    this.connection = connection;
     this.token = BearerToken.fromHeaders(headers);
   }
 
@@ -75,7 +75,7 @@ public final class CallerIdentity {
    * given replicas. Without TLS, peer connections need no credentials.
    */
   public boolean hasPeerCredentials(SortedMap<NodeId, Endpoint> replicas) {
-    if (call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION) == null) {
+    if (connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION) == null) {
       return true;
     }
     return access.rules().namedPeers()
@@ -110,7 +110,7 @@ public final class CallerIdentity {
     owner = null;
     AccessLevel granted = grantedBy(rules);
     if (granted != AccessLevel.NONE) {
-      InboundConnections.onAuthorizedClient(call.getAttributes());
+      InboundConnections.onAuthorizedClient(connection);
     }
     return granted;
   }
@@ -128,7 +128,7 @@ public final class CallerIdentity {
   private CertificateNames certificate() {
     CertificateNames known = certificateNames;
     if (known == null) {
-      known = CertificateNames.of(call.getAttributes());
+      known = CertificateNames.of(connection);
       certificateNames = known;
     }
     return known;

@@ -5,11 +5,7 @@ package io.quorate.grpc.client;
 import static io.quorate.core.port.ReplyUtils.reject;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.grpc.Attributes;
-import io.grpc.CallOptions;
 import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
@@ -26,18 +22,19 @@ import io.quorate.core.session.SessionSlots;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
 import io.quorate.grpc.EventLoops;
-import io.quorate.grpc.MessageStream;
 import io.quorate.grpc.TlsFiles;
-import io.quorate.grpc.codec.CallFrame;
-import io.quorate.grpc.codec.GroupHeader;
+import io.quorate.grpc.codec.Frame;
+import io.quorate.grpc.codec.FrameListener;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.codec.MessageLimit;
+import io.quorate.grpc.codec.MessageStream;
 import io.quorate.grpc.codec.RecordBatch;
 import io.quorate.grpc.codec.RecordBatch.RecordType;
 import io.quorate.grpc.codec.RecordSender;
 import io.quorate.grpc.codec.RecordSender.OfferResult;
 import io.quorate.grpc.codec.RefusalCodec;
 import io.quorate.grpc.codec.StatusReportCodec;
+import io.quorate.grpc.codec.StreamType;
 import io.quorate.grpc.mux.SharedConnector;
 import io.quorate.grpc.proto.ClientHello;
 import io.quorate.grpc.proto.ServerHello;
@@ -45,11 +42,10 @@ import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network.Introduction;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -60,9 +56,8 @@ import org.slf4j.LoggerFactory;
  * A single client connection, which is not reused after it closes. Calls are queued from the start
  * and sent once the handshake succeeds.
  */
-final class ClientStream extends ClientCall.Listener<CallFrame> {
+final class ClientStream extends FrameListener {
   private static final Logger log = LoggerFactory.getLogger(ClientStream.class);
-  private static final int READY_BELOW_BYTES = 256 << 10;
 
   /** The tag for records that do not expect a response. */
   private static final long NO_CALL = -1;
@@ -79,12 +74,15 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   private final AtomicInteger replicaMessageBytesMax;
   private final SharedConnector.Member member;
   private final Duration handshakeTimeout;
-  private final ClientCallAdapter wire = new ClientCallAdapter();
   private final RecordSender sender;
   private final PendingCallTable table;
   private final CompletableFuture<Introduction> handshake = new CompletableFuture<>();
-  private volatile @Nullable ScheduledFuture<?> timeout;
-  private final AtomicBoolean ended = new AtomicBoolean();
+
+  // These exist only after the host is resolved. They are set while holding this object's lock.
+  private volatile SharedConnector.@Nullable Lease lease;
+  private volatile @Nullable MessageStream<Frame> wire;
+
+  private boolean ended; // Guarded by this.
   private final AtomicBoolean flushQueued = new AtomicBoolean();
   private volatile boolean closing;
   private volatile Refusal closedRefusal;
@@ -121,9 +119,8 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     this.owner = owner;
     closedRefusal =
         Refusal.of(RefusalCode.NOT_READY, "the connection to " + endpoint + " was lost");
-    ClientConfig.Limits limits = config.limits();
-    sender = new RecordSender(wire, limits.frameBytes(), limits.queueBytesMax(), _ -> {});
-    table = new PendingCallTable(limits.callsMax());
+    sender = new RecordSender(config.limits().callQueueBytesMax(), _ -> {});
+    table = new PendingCallTable(config.limits().callsMax());
   }
 
   void start() {
@@ -132,45 +129,27 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
         this::start,
         problem -> {
           mismatch = problem;
-          onClose(Status.UNAVAILABLE, new Metadata());
+          onClose(Status.UNAVAILABLE);
         });
   }
 
-  private void startTimeout() {
-    timeout =
-        EventLoops.get()
-            .schedule(
-                () ->
-                    abort(
-                        "the handshake did not complete within "
-                            + handshakeTimeout.toMillis()
-                            + " ms"),
-                handshakeTimeout.toNanos());
-  }
-
-  /** Ends the stream, even if the gRPC call has not started yet, as during a slow DNS lookup. */
-  private void abort(String reason) {
-    end(reason);
-    if (!wire.isOpen()) {
-      onClose(Status.CANCELLED.withDescription(reason), new Metadata());
+  private void start(SharedConnector.Lease newLease) {
+    MessageStream<Frame> stream = newLease.newStream(StreamType.CLIENT, config.group());
+    stream.start(this);
+    stream.request(); // Stay one frame ahead.
+    synchronized (this) {
+      if (ended) {
+        stream.close(Status.CANCELLED.withDescription("closing"));
+        newLease.release();
+        return;
+      }
+      lease = newLease;
+      wire = stream;
     }
-  }
-
-  private void start(SharedConnector.Lease lease) {
-    ClientCall<CallFrame, CallFrame> call =
-        lease
-            .channel()
-            .newCall(
-                GrpcMethodDescriptors.CALLS,
-                CallOptions.DEFAULT.withOnReadyThreshold(READY_BELOW_BYTES));
-    Metadata headers = GroupHeader.of(config.group());
-    headers.merge(MessageLimit.headers(config.limits().messageBytesMax()));
-    call.start(this, headers);
-    call.request(2);
-    if (!wire.open(lease, call)) {
-      return; // The call has already been closed.
-    }
-    startTimeout();
+    sender.attach(stream);
+    String late = "the handshake did not complete within " + handshakeTimeout.toMillis() + " ms";
+    Future<?> timeout = EventLoops.get().schedule(() -> end(late), handshakeTimeout.toNanos());
+    var _ = handshake.whenComplete((_, _) -> timeout.cancel(false));
     if (expected == null) {
       sendHello();
     } else {
@@ -189,7 +168,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     if (expected != null) {
       hello.setExpectedGroupId(expected.current().id().value());
     }
-    sender.sendHandshake(new CallFrame.Hello(hello.build().toByteArray()));
+    sender.sendHandshake(hello.build());
   }
 
   /**
@@ -318,8 +297,8 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   }
 
   @Nullable Channel channel() {
-    SharedConnector.Lease lease = wire.lease;
-    return lease == null ? null : lease.channel();
+    SharedConnector.Lease current = lease;
+    return current == null ? null : current.channel();
   }
 
   /** Returns true if no call waits for a response. */
@@ -329,11 +308,11 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
 
   /** Prevents later streams from using this connection. Returns false if there is none yet. */
   boolean leavePool() {
-    SharedConnector.Lease lease = wire.lease;
-    if (lease != null) {
-      lease.discard();
+    SharedConnector.Lease current = lease;
+    if (current != null) {
+      current.discard();
     }
-    return lease != null;
+    return current != null;
   }
 
   /** Ends the stream, and prevents the next one from using the same connection. */
@@ -347,26 +326,28 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   void close() {
     closing = true;
     rejectAll("the client was closed", RefusalCode.CLOSED);
-    abort("closing");
+    end("closing");
+    if (wire == null) { // The stream has not started yet, as during a slow DNS lookup.
+      onClose(Status.CANCELLED.withDescription("closing"));
+    }
   }
 
   private void end(String reason) {
-    sender.close(Status.CANCELLED.withDescription(reason), new Metadata());
+    sender.close(Status.CANCELLED.withDescription(reason));
   }
 
   private void rejectAll(String reason, RefusalCode codeIfUnsent) {
     Refusal unsent = Refusal.of(codeIfUnsent, reason + " before the call was sent");
     closedRefusal = unsent;
-    sender.onStreamEnded(number -> table.reject(number, unsent));
+    sender.onStreamEnded(number -> table.reject(number, unsent, unsent));
     String text = reason + " before the response arrived";
     table.rejectAll(
         Refusal.of(RefusalCode.INDETERMINATE, text), Refusal.of(RefusalCode.NOT_READY, text));
   }
 
   @Override
-  public void onHeaders(Metadata headers) {
-    replicaMessageBytesMax.set(
-        Math.min(config.limits().messageBytesMax(), MessageLimit.read(headers)));
+  public void onOpen(int remoteMessageBytesMax) {
+    replicaMessageBytesMax.set(Math.min(config.limits().messageBytesMax(), remoteMessageBytesMax));
   }
 
   @Override
@@ -375,19 +356,14 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   }
 
   @Override
-  public void onMessage(CallFrame frame) {
-    switch (frame) {
-      case CallFrame.Hello hello -> onHello(hello);
-      case CallFrame.Batch traffic -> {
-        if (!handshake.isDone()) {
-          fail("responses before the handshake");
-          return;
-        }
-        CallbackExecutor.collect(() -> deliver(traffic.records()), EventLoops.get().serial());
-        wire.request();
-      }
-      case CallFrame.Malformed malformed -> fail(malformed.reason());
-    }
+  protected boolean isEstablished() {
+    return handshake.isDone() && !handshake.isCompletedExceptionally();
+  }
+
+  @Override
+  protected void onRecords(RecordBatch responses) {
+    CallbackExecutor.collect(() -> deliver(responses), EventLoops.get().serial());
+    Objects.requireNonNull(wire).request();
   }
 
   private void deliver(RecordBatch responses) {
@@ -398,54 +374,43 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     }
   }
 
-  private void fail(String received) {
+  @Override
+  protected void fail(String received) {
     log.warn("closing the connection to {}: received {}", endpoint, received);
     end("received " + received);
   }
 
-  private void onHello(CallFrame.Hello frame) {
-    if (handshake.isDone()) {
-      fail("a second handshake");
-      return;
-    }
-    ServerHello hello;
-    NodeId node;
-    GroupId group;
-    SortedMap<NodeId, Endpoint> members;
+  @Override
+  protected void onHello(byte[] message) throws InvalidProtocolBufferException {
+    ServerHello hello = ServerHello.parseFrom(message);
+    Introduction found;
     try {
-      hello = ServerHello.parseFrom(frame.message());
-      node = NodeId.of(hello.getNode());
-      group = GroupId.of(hello.getGroup());
-      members = StatusReportCodec.decode(hello.getMembersList());
-    } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-      fail("a malformed handshake: " + e.getMessage());
-      return;
+      found =
+          new Introduction(
+              GroupId.of(hello.getGroup()),
+              NodeId.of(hello.getNode()),
+              StatusReportCodec.decode(hello.getMembersList()),
+              GroupHistory.of(new GroupIdentity(hello.getGroupId())),
+              new TreeMap<>(),
+              GroupPast.UNKNOWN);
+    } catch (IllegalArgumentException e) {
+      throw new InvalidProtocolBufferException(e);
     }
     mismatch = check(hello);
     if (mismatch != null) {
       end(mismatch.text());
       return;
     }
-    cancelTimeout();
+    MessageStream<Frame> stream = Objects.requireNonNull(wire);
     TlsFiles tls = config.tls();
     if (tls != null) {
-      tls.recordPeerCertificate(endpoint, wire.attributes());
+      tls.recordPeerCertificate(endpoint, stream.attributes());
     }
-    SharedConnector.Lease lease = wire.lease;
-    if (lease != null) {
-      lease.onEstablished();
-    }
+    Objects.requireNonNull(lease).onEstablished();
     connectedNanos = System.nanoTime();
-    handshake.complete(
-        new Introduction(
-            group,
-            node,
-            members,
-            GroupHistory.of(new GroupIdentity(hello.getGroupId())),
-            new TreeMap<>(),
-            GroupPast.UNKNOWN));
+    handshake.complete(found);
     sender.open(EventLoops.get().current());
-    wire.request();
+    stream.request();
   }
 
   private @Nullable ConnectionFailureReason check(ServerHello hello) {
@@ -472,17 +437,26 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   }
 
   @Override
-  public void onClose(Status status, Metadata trailers) {
-    if (ended.getAndSet(true)) {
-      return;
+  public void onClose(Status status) {
+    synchronized (this) {
+      if (ended) {
+        return;
+      }
+      ended = true;
+      if (lease != null) {
+        lease.release();
+      }
     }
-    boolean connected = handshake.isDone() && !handshake.isCompletedExceptionally();
+    boolean connected = isEstablished();
     ConnectionFailureReason problem = mismatch;
     try {
-      cancelTimeout();
-      wire.onEnded();
       if (problem == null && !connected) {
-        problem = classifyFailure(status, trailers);
+        // Only a replica ends a stream with this code, and the description is its reason.
+        problem =
+            status.getCode() == Status.Code.ABORTED
+                ? new ConnectionFailureReason(
+                    Kind.NOT_READY, endpoint + ": " + status.getDescription())
+                : ConnectionFailureReason.of(endpoint, status, config.tls());
       }
       if (problem != null) {
         handshake.completeExceptionally(new ConnectionFailedException(problem));
@@ -495,92 +469,6 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     } finally {
       // Always notify the owner of this stream, so that it can schedule a reconnect.
       owner.onEnd(this, problem, connected ? System.nanoTime() - connectedNanos : 0);
-    }
-  }
-
-  private ConnectionFailureReason classifyFailure(Status status, Metadata trailers) {
-    Refusal written = RefusalCodec.fromTrailers(status, trailers);
-    return written == null
-        ? ConnectionFailureReason.of(endpoint, status, config.tls())
-        : new ConnectionFailureReason(Kind.NOT_READY, endpoint + ": " + written.text());
-  }
-
-  private void cancelTimeout() {
-    ScheduledFuture<?> pending = timeout;
-    if (pending != null) {
-      pending.cancel(false);
-    }
-  }
-
-  /** Wraps the gRPC call, which exists only after the host is resolved. */
-  private static final class ClientCallAdapter implements MessageStream<CallFrame> {
-    private volatile SharedConnector.@Nullable Lease lease;
-    private volatile @Nullable ClientCall<CallFrame, CallFrame> call;
-    private @Nullable Status cancelled;
-    private boolean ended;
-
-    /** Attaches the call. If the stream has already ended, cancels the call and returns false. */
-    synchronized boolean open(
-        SharedConnector.Lease newLease, ClientCall<CallFrame, CallFrame> newCall) {
-      if (ended) {
-        newCall.cancel("closing", null);
-        newLease.release();
-        return false;
-      }
-      lease = newLease;
-      call = newCall;
-      if (cancelled != null) {
-        newCall.cancel(cancelled.getDescription(), null);
-      }
-      return true;
-    }
-
-    boolean isOpen() {
-      return call != null;
-    }
-
-    @Override
-    public void request() {
-      ClientCall<CallFrame, CallFrame> present = call;
-      if (present != null) {
-        present.request(1);
-      }
-    }
-
-    /** Returns the connection's attributes, which are empty until it is established. */
-    Attributes attributes() {
-      ClientCall<CallFrame, CallFrame> present = call;
-      return present == null ? Attributes.EMPTY : present.getAttributes();
-    }
-
-    synchronized void onEnded() {
-      ended = true;
-      if (lease != null && call != null) {
-        call.cancel("closing", null);
-        lease.release();
-      }
-    }
-
-    @Override
-    public boolean isReady() {
-      ClientCall<CallFrame, CallFrame> present = call;
-      return present != null && present.isReady();
-    }
-
-    @Override
-    public void write(CallFrame frame) {
-      ClientCall<CallFrame, CallFrame> present = call;
-      if (present != null) {
-        present.sendMessage(frame);
-      }
-    }
-
-    @Override
-    public synchronized void close(Status status, Metadata trailers) {
-      cancelled = status;
-      if (call != null) {
-        call.cancel(status.getDescription(), null);
-      }
     }
   }
 }

@@ -4,7 +4,6 @@ package io.quorate.grpc.client;
 
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.client.ExpectedHistory;
@@ -25,7 +24,6 @@ import io.quorate.node.plugin.Network.Introduction;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -44,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * RefusalCode#INDETERMINATE}, and reads and unsent commands with {@link RefusalCode#NOT_READY}.
  * Between connection attempts, calls fail immediately with {@link RefusalCode#NOT_READY} and a
  * message that gives the reason, which is also available from {@link #problem()}. A call that
- * exceeds {@link ClientConfig.Limits} is not sent. It fails with {@link RefusalCode#OVERLOADED}, or
+ * exceeds {@code TransportLimits} is not sent. It fails with {@link RefusalCode#OVERLOADED}, or
  * with {@code TOO_LARGE} if its payload is too large.
  */
 public final class GrpcGateway implements Gateway, AutoCloseable {
@@ -95,17 +93,14 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
     target =
         ConnectionTarget.ofClient(
             endpoint, config.tls(), config.token(), config.limits().messageBytesMax());
-    backoff = newBackoff();
+    backoff = config.limits().newBackoff();
     replicaMessageBytesMax = new AtomicInteger(config.limits().messageBytesMax());
-  }
-
-  private Backoff newBackoff() {
-    return new Backoff(config.limits().backoffMin(), config.limits().backoffMax(), new Random());
   }
 
   private synchronized SharedConnector.Member member() {
     if (member == null) {
-      member = channels.join(target, Optional.ofNullable(config.group()), this::newBackoff);
+      member =
+          channels.join(target, Optional.ofNullable(config.group()), config.limits()::newBackoff);
     }
     return member;
   }
@@ -171,12 +166,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
     if (currentStream != null) {
       return currentStream.handshake().copy();
     }
-    return CompletableFuture.failedFuture(
-        new ConnectionFailedException(
-            problem()
-                .orElse(
-                    new ConnectionFailureReason(
-                        ConnectionFailureReason.Kind.UNREACHABLE, connectionDownMessage()))));
+    return CompletableFuture.failedFuture(new ConnectionFailedException(whyDown()));
   }
 
   /**
@@ -190,9 +180,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   /** Returns true if the handshake has completed and the connection is still open. */
   public boolean connected() {
     ClientStream currentStream = stream;
-    return currentStream != null
-        && currentStream.handshake().isDone()
-        && !currentStream.handshake().isCompletedExceptionally();
+    return currentStream != null && currentStream.isEstablished();
   }
 
   /** Returns true if only a call would start another attempt to connect. */
@@ -252,7 +240,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
       if (next == null) {
         scheduleReconnect(0);
       } else {
-        next.onClose(Status.INTERNAL.withDescription(e.toString()).withCause(e), new Metadata());
+        next.onClose(Status.INTERNAL.withDescription(e.toString()).withCause(e));
       }
     }
   }
@@ -384,13 +372,16 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
     if (closed) {
       return Refusal.of(RefusalCode.CLOSED, "the client is closed");
     }
-    ConnectionFailureReason reason = problem;
-    return Refusal.of(
-        RefusalCode.NOT_READY, reason == null ? connectionDownMessage() : reason.text());
+    return Refusal.of(RefusalCode.NOT_READY, whyDown().text());
   }
 
-  private String connectionDownMessage() {
-    return "the connection to " + endpoint + " is currently down";
+  private ConnectionFailureReason whyDown() {
+    ConnectionFailureReason reason = problem;
+    return reason != null
+        ? reason
+        : new ConnectionFailureReason(
+            ConnectionFailureReason.Kind.UNREACHABLE,
+            "the connection to " + endpoint + " is currently down");
   }
 
   @Override

@@ -5,14 +5,10 @@ package io.quorate.grpc.client;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
-import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.MetadataUtils;
-import io.grpc.stub.StreamObserver;
 import io.quorate.api.GroupId;
 import io.quorate.api.HostedGroup;
 import io.quorate.api.NodeId;
@@ -46,6 +42,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -56,13 +53,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GrpcStatusClient {
   private static final int MESSAGE_BYTES_MAX = 16 << 20;
-
-  private record Request<Q, R, T>(
-      Endpoint endpoint,
-      Duration timeout,
-      MethodDescriptor<Q, R> method,
-      Q message,
-      Function<R, T> decode) {}
 
   private final ProcessResources resources = ProcessResources.current();
   private final @Nullable TlsFiles tls;
@@ -149,7 +139,6 @@ public final class GrpcStatusClient {
       MethodDescriptor<Q, R> method,
       Q message,
       Function<R, T> decode) {
-    var request = new Request<>(endpoint, timeout, method, message, decode);
     CompletableFuture<T> future = new CompletableFuture<>();
     EventLoops loops = resources.call(EventLoops::get);
     if (loops.group().isShuttingDown()) {
@@ -160,9 +149,20 @@ public final class GrpcStatusClient {
         loops.schedule(
             () -> future.completeExceptionally(timeoutFailure(endpoint)), timeout.toNanos());
     var _ = future.whenComplete((value, failure) -> end.cancel(false));
+    BiConsumer<Channel, Runnable> send =
+        (channel, release) -> {
+          ClientCall<Q, R> call =
+              channel.newCall(
+                  method,
+                  CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS));
+          call.start(listener(endpoint, call, decode, release, future), GroupHeader.of(group));
+          call.request(1);
+          call.sendMessage(message);
+          call.halfClose();
+        };
     Channel shared = open != null || gateway == null ? open : gateway.sharedConnection();
     if (shared != null) {
-      send(request, shared, () -> {}, future);
+      send.accept(shared, () -> {});
       return future;
     }
     resources.run(() ->
@@ -172,11 +172,8 @@ public final class GrpcStatusClient {
             tls,
             token,
             MESSAGE_BYTES_MAX,
-            channel -> send(request, channel, () -> release(channel), future),
-            status ->
-                future.completeExceptionally(
-                    new ConnectionFailedException(
-                        ConnectionFailureReason.of(endpoint, status, tls)))));
+            channel -> send.accept(channel, () -> release(channel)),
+            status -> future.completeExceptionally(failure(endpoint, status, new Metadata()))));
     return future;
   }
 
@@ -193,68 +190,51 @@ public final class GrpcStatusClient {
         Kind.UNREACHABLE, "timed out waiting for a response from " + endpoint);
   }
 
-  private <Q, R, T> void send(
-      Request<Q, R, T> request, Channel channel, Runnable release, CompletableFuture<T> future) {
-    Endpoint endpoint = request.endpoint();
-    long timeoutNanos = request.timeout().toNanos();
-    ClientCall<Q, R> call =
-        ClientInterceptors.intercept(
-                channel, MetadataUtils.newAttachHeadersInterceptor(GroupHeader.of(group)))
-            .newCall(
-                request.method(),
-                CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS));
-    ClientCalls.asyncUnaryCall(
-        call,
-        request.message(),
-        new StreamObserver<>() {
-          @Override
-          public void onNext(R reply) {
-            if (tls != null) {
-              tls.recordPeerCertificate(endpoint, call.getAttributes());
-            }
-            try {
-              future.complete(request.decode().apply(reply));
-            } catch (IllegalArgumentException e) {
-              future.completeExceptionally(
-                  new ConnectionFailedException(
-                      Kind.OTHER_VERSION,
-                      "the response from " + endpoint + " is malformed: " + e.getMessage()));
-            }
-          }
+  private <R, T> ClientCall.Listener<R> listener(
+      Endpoint endpoint,
+      ClientCall<?, R> call,
+      Function<R, T> decode,
+      Runnable release,
+      CompletableFuture<T> future) {
+    return new ClientCall.Listener<>() {
+      @Override
+      public void onMessage(R reply) {
+        if (tls != null) {
+          tls.recordPeerCertificate(endpoint, call.getAttributes());
+        }
+        try {
+          future.complete(decode.apply(reply));
+        } catch (IllegalArgumentException e) {
+          future.completeExceptionally(
+              new ConnectionFailedException(
+                  Kind.OTHER_VERSION,
+                  "the response from " + endpoint + " is malformed: " + e.getMessage()));
+        }
+      }
 
-          @Override
-          public void onError(Throwable failed) {
-            release.run();
-            future.completeExceptionally(failure(endpoint, failed));
-          }
-
-          @Override
-          public void onCompleted() {
-            release.run();
-            // This has no effect if a response has already completed the future.
-            future.completeExceptionally(
-                new ConnectionFailedException(
-                    Kind.UNREACHABLE, endpoint + " closed the call without a response"));
-          }
-        });
+      @Override
+      public void onClose(Status status, Metadata trailers) {
+        release.run();
+        if (!future.isDone()) {
+          future.completeExceptionally(failure(endpoint, status, trailers));
+        }
+      }
+    };
   }
 
-  private ConnectionFailedException failure(Endpoint endpoint, Throwable cause) {
-    if (!(cause instanceof StatusRuntimeException refused)) {
-      return new ConnectionFailedException(
-          Kind.UNREACHABLE, "no response from " + endpoint + ": " + cause);
-    }
-    Refusal written = RefusalCodec.fromTrailers(refused.getStatus(), refused.getTrailers());
+  private ConnectionFailedException failure(Endpoint endpoint, Status status, Metadata trailers) {
+    Refusal written = RefusalCodec.fromTrailers(status, trailers);
     if (written != null) {
-      boolean starting = written.code().general() != RefusalCode.UNSUPPORTED;
-      return new ConnectionFailedException(
-          starting
-              ? new ConnectionFailureReason(Kind.NOT_READY, endpoint + ": " + written.text())
-              : new ConnectionFailureReason(Kind.NOT_ALLOWED, written.text()));
+      return written.code().general() == RefusalCode.UNSUPPORTED
+          ? new ConnectionFailedException(Kind.NOT_ALLOWED, written.text())
+          : new ConnectionFailedException(Kind.NOT_READY, endpoint + ": " + written.text());
     }
-    return refused.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED
-        ? timeoutFailure(endpoint)
-        : new ConnectionFailedException(
-            ConnectionFailureReason.of(endpoint, refused.getStatus(), tls));
+    return switch (status.getCode()) {
+      case OK ->
+          new ConnectionFailedException(
+              Kind.UNREACHABLE, endpoint + " closed the call without a response");
+      case DEADLINE_EXCEEDED -> timeoutFailure(endpoint);
+      default -> new ConnectionFailedException(ConnectionFailureReason.of(endpoint, status, tls));
+    };
   }
 }

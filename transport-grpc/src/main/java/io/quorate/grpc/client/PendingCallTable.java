@@ -132,7 +132,7 @@ final class PendingCallTable {
       sinksToFlush.add(sink);
       deliver(sink, answeredTags[i], records);
     }
-    flush(sinksToFlush);
+    sinksToFlush.forEach(PendingCallTable::flush);
     sinksToFlush.clear();
     return unmatched;
   }
@@ -149,21 +149,11 @@ final class PendingCallTable {
     }
   }
 
-  private static void deliverRefusal(ReplySink sink, long tag, Refusal refusal) {
+  private static void flush(ReplySink sink) {
     try {
-      sink.refused(tag, refusal);
+      sink.flush();
     } catch (Throwable e) {
       logCallbackFailure(e);
-    }
-  }
-
-  private static void flush(Set<ReplySink> sinks) {
-    for (ReplySink sink : sinks) {
-      try {
-        sink.flush();
-      } catch (Throwable e) {
-        logCallbackFailure(e);
-      }
     }
   }
 
@@ -201,55 +191,47 @@ final class PendingCallTable {
     return count;
   }
 
-  /** Fails a call if it is still pending. */
-  void reject(long number, Refusal refusal) {
+  /**
+   * Fails a call if it is still pending.
+   *
+   * @param writeRefusal the refusal if the call may change state
+   * @param readRefusal the refusal if it is read-only
+   */
+  void reject(long number, Refusal writeRefusal, Refusal readRefusal) {
     ReplySink sink;
     long tag;
+    Refusal refusal;
     lock.lock();
     try {
       sink = take(number);
-      tag = sink == null ? 0 : tags[(int) number];
+      if (sink == null) {
+        return;
+      }
+      tag = tags[(int) number];
+      refusal = mutating[(int) number] ? writeRefusal : readRefusal;
     } finally {
       lock.unlock();
     }
-    if (sink != null) {
-      deliverRefusal(sink, tag, refusal);
-      flush(Set.of(sink));
+    try {
+      sink.refused(tag, refusal);
+    } catch (Throwable e) {
+      logCallbackFailure(e);
     }
+    flush(sink);
   }
 
-  /**
-   * Fails all pending calls.
-   *
-   * @param writeRefusal the refusal for calls that may have changed state
-   * @param readRefusal the refusal for read-only calls
-   */
+  /** Fails all pending calls, and ignores later responses. See {@link #reject}. */
   void rejectAll(Refusal writeRefusal, Refusal readRefusal) {
-    @Nullable ReplySink[] lastSinks;
-    long[] lastTags;
-    boolean[] lastChanges;
     int count;
     lock.lock();
     try {
       closed = true;
       count = used;
-      lastSinks = Arrays.copyOf(sinks, count);
-      lastTags = Arrays.copyOf(tags, count);
-      lastChanges = Arrays.copyOf(mutating, count);
-      for (int i = 0; i < count; i++) {
-        take(i);
-      }
     } finally {
       lock.unlock();
     }
-    Set<ReplySink> refused = Collections.newSetFromMap(new IdentityHashMap<>());
-    for (int i = 0; i < count; i++) {
-      ReplySink sink = lastSinks[i];
-      if (sink != null) {
-        refused.add(sink);
-        deliverRefusal(sink, lastTags[i], lastChanges[i] ? writeRefusal : readRefusal);
-      }
+    for (int number = 0; number < count; number++) {
+      reject(number, writeRefusal, readRefusal);
     }
-    flush(refused);
   }
 }

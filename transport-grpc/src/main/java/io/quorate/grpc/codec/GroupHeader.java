@@ -6,10 +6,7 @@ import io.grpc.Metadata;
 import io.quorate.api.GroupId;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The header that names a call's target group, so that several groups can share a port. Earlier
- * releases neither send nor read it.
- */
+/** The header that names a call's target group, so that several groups can share a port. */
 public final class GroupHeader {
   private static final Metadata.Key<String> KEY =
       Metadata.Key.of("quorate-group", Metadata.ASCII_STRING_MARSHALLER);

@@ -4,8 +4,9 @@ package io.quorate.grpc.codec;
 
 import io.grpc.MethodDescriptor;
 import java.io.InputStream;
+import java.util.function.Function;
 
-/** Descriptors of the streaming gRPC methods. Unary methods are defined in the protobuf service. */
+/** Describes the gRPC methods whose messages are not generated from a protobuf service. */
 public final class GrpcMethodDescriptors {
   /**
    * The version of the frames, the handshakes and the backends' messages. Connections between
@@ -19,21 +20,6 @@ public final class GrpcMethodDescriptors {
 
   /** The name of the client-facing service. */
   public static final String CLIENT_SERVICE = "quorate.v1.Client";
-
-  /** The bidirectional message stream between two replicas. */
-  public static final MethodDescriptor<PeerFrame, PeerFrame> EXCHANGE =
-      stream(PEER_SERVICE, "Exchange", new PeerFrameMarshaller());
-
-  /**
-   * A second stream on the same connection as {@link #EXCHANGE}, for priority messages such as
-   * heartbeats, which must not wait behind queued entries.
-   */
-  public static final MethodDescriptor<PeerFrame, PeerFrame> PRIORITY =
-      stream(PEER_SERVICE, "Overtake", new PeerFrameMarshaller());
-
-  /** A client's stream of batched calls and responses. */
-  public static final MethodDescriptor<CallFrame, CallFrame> CALLS =
-      stream(CLIENT_SERVICE, "Calls", new CallFrameMarshaller());
 
   /** Passes encoded messages to and from gRPC unchanged. */
   public static final MethodDescriptor.Marshaller<InputStream> BYTES =
@@ -51,13 +37,29 @@ public final class GrpcMethodDescriptors {
 
   private GrpcMethodDescriptors() {}
 
-  private static <F> MethodDescriptor<F, F> stream(
-      String service, String method, MethodDescriptor.Marshaller<F> marshaller) {
-    return MethodDescriptor.<F, F>newBuilder()
+  /** Returns a marshaller for inbound messages. Outbound ones are sent as {@link #BYTES}. */
+  public static <T> MethodDescriptor.Marshaller<T> parser(Function<InputStream, T> parse) {
+    return new MethodDescriptor.Marshaller<>() {
+      @Override
+      public InputStream stream(T message) {
+        throw new UnsupportedOperationException("outbound messages are already encoded");
+      }
+
+      @Override
+      public T parse(InputStream message) {
+        return parse.apply(message);
+      }
+    };
+  }
+
+  /** Describes a method with any number of messages in both directions. */
+  public static <Q, R> MethodDescriptor<Q, R> stream(
+      String name,
+      MethodDescriptor.Marshaller<Q> requests,
+      MethodDescriptor.Marshaller<R> responses) {
+    return MethodDescriptor.newBuilder(requests, responses)
         .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
-        .setFullMethodName(MethodDescriptor.generateFullMethodName(service, method))
-        .setRequestMarshaller(marshaller)
-        .setResponseMarshaller(marshaller)
+        .setFullMethodName(name)
         .build();
   }
 }

@@ -5,8 +5,6 @@ package io.quorate.grpc.codec;
 import io.quorate.api.GroupId;
 import io.quorate.api.HostedGroup;
 import io.quorate.api.NodeId;
-import io.quorate.api.Role;
-import io.quorate.grpc.proto.CoreStatus;
 import io.quorate.grpc.proto.GroupsReply;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +23,7 @@ public final class HostedGroupCodec {
         .setGroup(status.group().value())
         .setNode(status.node().value())
         .setBackend(status.backend())
-        .setRole(CoreStatus.Role.valueOf(status.role().name()))
+        .setRole(StatusReportCodec.encode(status.role()))
         .setLeader(status.leader().map(NodeId::value).orElse(""))
         .setAppliedIndex(status.appliedIndex())
         .setHealthy(status.healthy())
@@ -46,7 +44,7 @@ public final class HostedGroupCodec {
         GroupId.of(status.getGroup()),
         NodeId.of(status.getNode()),
         status.getBackend(),
-        Role.valueOf(status.getRole().name()),
+        StatusReportCodec.decode(status.getRole()),
         Optional.of(status.getLeader()).filter(name -> !name.isEmpty()).map(NodeId::of),
         status.getAppliedIndex(),
         status.getHealthy(),

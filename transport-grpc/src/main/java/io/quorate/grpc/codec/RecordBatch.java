@@ -3,7 +3,6 @@
 package io.quorate.grpc.codec;
 
 import io.quorate.core.log.Bytes;
-import io.quorate.core.log.Checksums;
 import java.util.Arrays;
 
 /**
@@ -29,7 +28,7 @@ public final class RecordBatch {
   /** The size of a record header in bytes. */
   public static final int HEADER_BYTES = 40;
 
-  private static final int PREFIX_BYTES = PeerFrameMarshaller.PREFIX_BYTES;
+  private static final int PREFIX_BYTES = FrameCodec.PREFIX_BYTES;
 
   /** The kinds of records. */
   public static final class RecordType {
@@ -165,15 +164,6 @@ public final class RecordBatch {
    */
   public byte[] bytes() {
     return bytes;
-  }
-
-  void writePrefix() {
-    bytes[0] = PeerFrameMarshaller.MESSAGES;
-    bytes[1] = 0;
-    bytes[2] = 0;
-    bytes[3] = 0;
-    int crc = Checksums.crc32c(bytes, PREFIX_BYTES, length - PREFIX_BYTES);
-    Bytes.putInt(bytes, PeerFrameMarshaller.CRC_AT, crc);
   }
 
   boolean isWellFormed() {

@@ -2,15 +2,10 @@
 
 package io.quorate.grpc.codec;
 
-import io.grpc.Metadata;
-import io.grpc.Status;
 import io.quorate.core.protocol.Refusal;
-import io.quorate.grpc.MessageStream;
-import io.quorate.grpc.SerializingStreamWriter;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class is thread-safe. Methods block only while another thread copies a record.
  */
-public final class RecordSender {
+public final class RecordSender extends StreamWriter {
+  /** The size at which a frame is sent without a flush. */
+  private static final int FRAME_BYTES = 64 << 10;
+
   private static final int SPARE_FRAMES_MAX = 2;
   private static final int INITIAL_FRAME_BYTES = 256;
 
@@ -39,14 +37,8 @@ public final class RecordSender {
     CLOSED
   }
 
-  /** The status and trailers with which to close the stream. */
-  private record CloseStatus(Status status, Metadata trailers) {}
-
-  private final MessageStream<CallFrame> wire;
   private final LongConsumer onBuffered;
-  private final int frameBytes;
   private final long bytesMax;
-  private final SerializingStreamWriter writer;
   private final ReentrantLock lock = new ReentrantLock();
 
   // The frame queue and its state, guarded by the lock.
@@ -58,45 +50,19 @@ public final class RecordSender {
   private boolean flushed;
   private boolean stopped;
 
-  private volatile @Nullable Executor loop; // Null until open() is called.
-  private volatile CallFrame.@Nullable Hello hello;
-  private volatile @Nullable CloseStatus closeStatus;
-  private volatile boolean ended;
-
   // Accessed only by the thread that is writing to the stream.
   private long writtenBytes; // Reported as buffered until the stream is ready again.
 
   /**
    * Creates a sender. Records are queued but not sent until {@code open} is called.
    *
-   * @param frameBytes the size at which a frame is sent without a flush
    * @param bytesMax the queue limit; a larger record is accepted if the queue is empty
    * @param onBuffered receives each change in the memory of the frames that wait in the queue or in
    *     the stream, on any thread. An increase is reported with the sender's lock held
    */
-  public RecordSender(
-      MessageStream<CallFrame> wire, int frameBytes, long bytesMax, LongConsumer onBuffered) {
+  public RecordSender(long bytesMax, LongConsumer onBuffered) {
     this.onBuffered = onBuffered;
-    this.wire = wire;
-    this.writer = new SerializingStreamWriter(wire, this::writePending);
-    this.frameBytes = frameBytes;
     this.bytesMax = bytesMax;
-  }
-
-  /** Sends the handshake, ahead of all records. */
-  public void sendHandshake(CallFrame.Hello frame) {
-    hello = frame;
-    drain();
-  }
-
-  /**
-   * Starts sending records.
-   *
-   * @param eventLoop the stream's event loop
-   */
-  public void open(Executor eventLoop) {
-    loop = eventLoop;
-    drain();
   }
 
   /**
@@ -123,7 +89,7 @@ public final class RecordSender {
       if (bytes > 0 && bytes + size > bytesMax) {
         return OfferResult.FULL;
       }
-      if (size >= frameBytes && currentFrame != null) {
+      if (size >= FRAME_BYTES && currentFrame != null) {
         closeFrame(currentFrame); // A large record travels alone, so that it can fill a message.
       }
       openFrame().append(type, detail, tag, first, second, third, payload, offset, payloadBytes);
@@ -132,7 +98,7 @@ public final class RecordSender {
       lock.unlock();
     }
     if (due) {
-      writer.schedule(loop);
+      schedule();
     }
     return OfferResult.ACCEPTED;
   }
@@ -156,7 +122,7 @@ public final class RecordSender {
       lock.unlock();
     }
     if (due) {
-      writer.schedule(loop);
+      schedule();
     }
   }
 
@@ -167,7 +133,7 @@ public final class RecordSender {
       currentFrame =
           spare != null
               ? spare.get()
-              : new RecordBatch(fullFrames.isEmpty() ? INITIAL_FRAME_BYTES : frameBytes);
+              : new RecordBatch(fullFrames.isEmpty() ? INITIAL_FRAME_BYTES : FRAME_BYTES);
     }
     return currentFrame;
   }
@@ -175,7 +141,7 @@ public final class RecordSender {
   private boolean afterAppend(int size) {
     bytes += size;
     RecordBatch frame = openFrame();
-    if (frame.length() < frameBytes) {
+    if (frame.length() < FRAME_BYTES) {
       return false;
     }
     closeFrame(frame);
@@ -199,15 +165,7 @@ public final class RecordSender {
     } finally {
       lock.unlock();
     }
-    writer.schedule(loop);
-  }
-
-  /** Sends all queued records, ignoring flow control, and then closes the stream. */
-  public void close(Status status, Metadata trailers) {
-    if (closeStatus == null) {
-      closeStatus = new CloseStatus(status, trailers);
-    }
-    drain();
+    schedule();
   }
 
   /**
@@ -216,7 +174,7 @@ public final class RecordSender {
    * @param unsent receives the tag of each record that was definitely not sent
    */
   public void onStreamEnded(LongConsumer unsent) {
-    ended = true;
+    onEnded();
     Deque<RecordBatch> left = new ArrayDeque<>();
     lock.lock();
     try {
@@ -241,31 +199,10 @@ public final class RecordSender {
     }
   }
 
-  /** Sends queued frames while the stream is ready. Call this whenever it becomes ready. */
-  public void drain() {
-    writer.drain();
-  }
-
-  private void writePending() {
-    if (writer.isClosed()) {
-      return;
-    }
-    CloseStatus end = closeStatus;
-    if (!ended) {
-      write(end != null);
-    }
-    if (end != null) {
-      writer.close(end.status(), end.trailers());
-    }
-  }
-
-  private void write(boolean all) {
-    CallFrame.Hello handshake = hello;
-    if (handshake != null) {
-      hello = null;
-      wire.write(handshake);
-    }
-    while (loop != null && !ended && (all || wire.isReady())) {
+  /** Before the stream closes, this sends all records, ignoring flow control. */
+  @Override
+  protected void writeQueued(MessageStream<?> wire, boolean all) {
+    while (!hasEnded() && (all || wire.isReady())) {
       if (writtenBytes > 0 && !all) {
         onBuffered.accept(-writtenBytes);
         writtenBytes = 0;
@@ -274,7 +211,7 @@ public final class RecordSender {
       if (records == null) {
         return;
       }
-      wire.write(new CallFrame.Batch(records));
+      wire.write(FrameCodec.encodeRecords(records));
       reuse(records);
     }
   }
@@ -291,7 +228,7 @@ public final class RecordSender {
         currentFrame = null;
       }
       if (next != null) {
-        bytes -= next.length() - PeerFrameMarshaller.PREFIX_BYTES;
+        bytes -= next.length() - FrameCodec.PREFIX_BYTES;
       }
       return next;
     } finally {
@@ -300,7 +237,7 @@ public final class RecordSender {
   }
 
   private void reuse(RecordBatch records) {
-    if (records.capacity() > 3 * frameBytes) {
+    if (records.capacity() > 3 * FRAME_BYTES) {
       return; // Do not reuse a buffer that grew to hold an unusually large record.
     }
     records.clear();

@@ -11,40 +11,21 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Maps refusals to and from their wire format. In a stream record, a refusal is encoded as a
- * numeric code. For a whole stream or a unary call, it is a gRPC status with that number in the
- * trailers.
+ * numeric code. For a unary call, it is a gRPC status with that number in the trailers.
  *
  * <p>A status without the number comes from the transport rather than a replica.
  */
 public final class RefusalCodec {
   private static final Metadata.Key<String> NUMBER =
       Metadata.Key.of("quorate-refusal", Metadata.ASCII_STRING_MARSHALLER);
-  private static final Metadata.Key<String> LEADER =
-      Metadata.Key.of("quorate-leader", Metadata.ASCII_STRING_MARSHALLER);
   private static final int TEXT_BYTES_MAX = 4_096;
 
   private RefusalCodec() {}
-
-  private static Status.Code statusOf(RefusalCode code) {
-    return switch (code) {
-      case COMMAND_FAILED, NOT_COMMITTED -> Status.Code.ABORTED;
-      case RESULT_DROPPED -> Status.Code.DATA_LOSS;
-      case STALE_SEQUENCE -> Status.Code.ALREADY_EXISTS;
-      case NOT_LEADER, EPOCH_OVER -> Status.Code.FAILED_PRECONDITION;
-      case OVERLOADED, DISK_FULL, SESSION_LIMIT -> Status.Code.RESOURCE_EXHAUSTED;
-      case TOO_LARGE -> Status.Code.INVALID_ARGUMENT;
-      case OUT_OF_ORDER, WINDOW_FULL -> Status.Code.OUT_OF_RANGE;
-      case SESSION_EXPIRED -> Status.Code.NOT_FOUND;
-      case NOT_READY, SWITCHING, ROLLED_BACK, HALTED, CLOSED -> Status.Code.UNAVAILABLE;
-      case UNSUPPORTED, NOT_AUTHORIZED, MALFORMED_COMMAND, VERSION_NOT_ACTIVE ->
-          Status.Code.UNIMPLEMENTED;
-      case INDETERMINATE -> Status.Code.UNKNOWN;
-    };
-  }
 
   /** Appends a refusal record, truncating a very long text. */
   public static void append(RecordBatch records, long tag, Refusal refusal) {
@@ -69,17 +50,21 @@ public final class RefusalCodec {
     return new Refusal(RefusalCode.ofNumber(records.detail()), leader, text);
   }
 
-  /** Converts a refusal to the status for a whole stream or a unary call. */
+  /** Converts a refusal to the status for a unary call. */
   public static StatusRuntimeException toStatus(Refusal refusal) {
-
-    return new StatusRuntimeException(
-        Status.fromCode(statusOf(refusal.code())).withDescription(refusal.text()),
-        toTrailers(refusal));
+    Metadata trailers = new Metadata();
+    trailers.put(NUMBER, Integer.toString(refusal.code().number()));
+    Status status =
+        refusal.code().general() == RefusalCode.UNSUPPORTED
+            ? Status.UNIMPLEMENTED
+            : Status.UNAVAILABLE;
+    return status.withDescription(refusal.text()).asRuntimeException(trailers);
   }
 
   /** Rejects a new call with the given refusal, and returns a no-op listener for it. */
   public static <Q> ServerCall.Listener<Q> reject(ServerCall<Q, ?> call, Refusal refusal) {
-    call.close(toStatus(refusal).getStatus(), toTrailers(refusal));
+    StatusRuntimeException status = toStatus(refusal);
+    call.close(status.getStatus(), status.getTrailers());
     return new ServerCall.Listener<>() {};
   }
 
@@ -89,35 +74,15 @@ public final class RefusalCodec {
     return new ServerCall.Listener<>() {};
   }
 
-  /** Returns the trailers with a refusal's code and leader. */
-  public static Metadata toTrailers(Refusal refusal) {
-    Metadata trailers = new Metadata();
-    trailers.put(NUMBER, Integer.toString(refusal.code().number()));
-    NodeId leader = refusal.leader();
-    if (leader != null) {
-      trailers.put(LEADER, leader.value());
-    }
-    return trailers;
-  }
-
-  /**
-   * Decodes a refusal encoded by {@link #toStatus} and {@link #toTrailers}. Returns null if the
-   * status did not come from a replica.
-   */
-  public static @Nullable Refusal fromTrailers(Status status, @Nullable Metadata trailers) {
-    String number = trailers == null ? null : trailers.get(NUMBER);
-    if (number == null || trailers == null) {
+  /** Decodes the result of {@link #toStatus}. Returns null if the status is not from a replica. */
+  public static @Nullable Refusal fromTrailers(Status status, Metadata trailers) {
+    String number = trailers.get(NUMBER);
+    if (number == null) {
       return null;
     }
-    RefusalCode code;
-    try {
-      code = RefusalCode.ofNumber(Integer.parseInt(number));
-    } catch (NumberFormatException e) {
-      code = RefusalCode.INDETERMINATE;
-    }
-    String leader = trailers.get(LEADER);
-    String text = status.getDescription() == null ? code.toString() : status.getDescription();
-    return new Refusal(code, leader == null ? null : parseNodeId(leader), text);
+    RefusalCode code =
+        RefusalCode.ofNumber(number.matches("[0-9]{1,9}") ? Integer.parseInt(number) : 0);
+    return Refusal.of(code, Objects.requireNonNullElse(status.getDescription(), code.name()));
   }
 
   /** Returns a human-readable description of a status. */

@@ -195,26 +195,12 @@ public final class StatusReportCodec {
     return name.isEmpty() ? null : NodeId.of(name);
   }
 
-  private static CoreStatus.Role encode(Role role) {
-    return switch (role) {
-      case LEADER -> CoreStatus.Role.LEADER;
-      case FOLLOWER -> CoreStatus.Role.FOLLOWER;
-      case CANDIDATE -> CoreStatus.Role.CANDIDATE;
-      case RECOVERING -> CoreStatus.Role.RECOVERING;
-      case HALTED -> CoreStatus.Role.HALTED;
-    };
+  static CoreStatus.Role encode(Role role) {
+    return CoreStatus.Role.valueOf(role.name());
   }
 
-  private static Role decode(CoreStatus.Role role) {
-    return switch (role) {
-      case LEADER -> Role.LEADER;
-      case FOLLOWER -> Role.FOLLOWER;
-      case CANDIDATE -> Role.CANDIDATE;
-      case HALTED -> Role.HALTED;
-      // Map roles that this release does not know to RECOVERING, so that callers do not rely on
-      // that replica.
-      case RECOVERING, ROLE_UNSPECIFIED, UNRECOGNIZED -> Role.RECOVERING;
-    };
+  static Role decode(CoreStatus.Role role) {
+    return Role.valueOf(role.name());
   }
 
   private static Snapshot encode(SnapshotRef snapshot) {

@@ -6,6 +6,7 @@ import com.google.inject.Module;
 import io.quorate.grpc.BearerToken;
 import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.TlsFiles;
+import io.quorate.grpc.TransportLimits;
 import io.quorate.grpc.access.AccessRules;
 import io.quorate.grpc.network.GrpcNetwork;
 import io.quorate.grpc.network.GrpcSettings;
@@ -96,10 +97,8 @@ public final class GrpcTransportPlugin implements TransportPlugin {
       }
     }
     return new GrpcSettings(
-        queue.bytes(),
-        Math.toIntExact(message.bytes()),
-        reconnect.min(),
-        reconnect.max(),
+        TransportLimits.of(
+            Math.toIntExact(message.bytes()), queue.bytes(), reconnect.min(), reconnect.max()),
         tls == null
             ? null
             : new TlsFiles(tls.certificate(), tls.key(), tls.authority(), clientCertificates),

@@ -2,29 +2,29 @@
 
 package io.quorate.grpc.mux;
 
-import io.grpc.Metadata;
 import io.grpc.Status;
+import io.quorate.grpc.codec.Frame;
 
 /** A unit of a shared stream. {@link PacketCodec} defines its encoding. */
-sealed interface Packet<T> {
+sealed interface Packet {
   /** Opens a virtual stream to a group, or to any group if the name is empty. */
-  record Open<T>(long stream, String group) implements Packet<T> {}
+  record Open(long stream, String group) implements Packet {}
 
   /** Confirms that the group has accepted the virtual stream. */
-  record Accept<T>(long stream) implements Packet<T> {}
+  record Accept(long stream) implements Packet {}
 
   /** A message, with the number of bytes that it takes from the flow control window. */
-  record Data<T>(long stream, T message, int bytes) implements Packet<T> {}
+  record Data(long stream, Frame message, int bytes) implements Packet {}
 
   /** Returns the bytes of delivered messages to the sender's flow control window. */
-  record Credit<T>(long stream, long bytes) implements Packet<T> {}
+  record Credit(long stream, long bytes) implements Packet {}
 
   /** Ends a virtual stream in both directions. */
-  record End<T>(long stream, Status status, Metadata trailers) implements Packet<T> {}
+  record End(long stream, Status status) implements Packet {}
 
   /** Shows that the sending process is running. */
-  record Heartbeat<T>(long congestionNanos) implements Packet<T> {}
+  record Heartbeat(long congestionNanos) implements Packet {}
 
   /** Invalid input, after which the shared stream cannot be trusted. */
-  record Malformed<T>(String reason) implements Packet<T> {}
+  record Malformed(String reason) implements Packet {}
 }

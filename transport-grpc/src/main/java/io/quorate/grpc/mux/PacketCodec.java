@@ -3,12 +3,10 @@
 package io.quorate.grpc.mux;
 
 import com.google.common.io.ByteStreams;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.log.Checksums;
-import io.quorate.grpc.codec.GrpcMethodDescriptors;
+import io.quorate.grpc.codec.StreamType;
 import io.quorate.grpc.proto.StreamEnd;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,7 +27,7 @@ import java.util.Objects;
  *     17         body: group name | message | number of bytes (8) | StreamEnd | congestion in ns (8)
  * </pre>
  */
-final class PacketCodec<T> implements MethodDescriptor.Marshaller<List<Packet<T>>> {
+final class PacketCodec {
   static final int OPEN = 1;
   static final int ACCEPT = 2;
   static final int DATA = 3;
@@ -42,32 +40,7 @@ final class PacketCodec<T> implements MethodDescriptor.Marshaller<List<Packet<T>
   private static final int LENGTH_AT = 9;
   private static final int CRC_AT = 13;
 
-  private final MethodDescriptor.Marshaller<T> messages;
-
-  PacketCodec(MethodDescriptor.Marshaller<T> messages) {
-    this.messages = messages;
-  }
-
-  /** Returns the name of the method that carries many calls of the given method. */
-  static String sharedName(MethodDescriptor<?, ?> method) {
-    return method.getFullMethodName() + "Shared";
-  }
-
-  static <T> MethodDescriptor<InputStream, List<Packet<T>>> clientMethod(
-      MethodDescriptor<T, T> method) {
-    return method.toBuilder(
-            GrpcMethodDescriptors.BYTES, new PacketCodec<>(method.getResponseMarshaller()))
-        .setFullMethodName(sharedName(method))
-        .build();
-  }
-
-  static <T> MethodDescriptor<List<Packet<T>>, InputStream> serverMethod(
-      MethodDescriptor<T, T> method) {
-    return method.toBuilder(
-            new PacketCodec<>(method.getRequestMarshaller()), GrpcMethodDescriptors.BYTES)
-        .setFullMethodName(sharedName(method))
-        .build();
-  }
+  private PacketCodec() {}
 
   static byte[] header(int type, long stream, int bodyBytes) {
     byte[] header = new byte[HEADER_BYTES];
@@ -84,27 +57,16 @@ final class PacketCodec<T> implements MethodDescriptor.Marshaller<List<Packet<T>
     return body;
   }
 
-  static byte[] encodeEnd(Status status, Metadata trailers) {
-    StreamEnd.Builder end =
-        StreamEnd.newBuilder()
-            .setCode(status.getCode().value())
-            .setDescription(Objects.toString(status.getDescription(), ""));
-    trailers.keys().forEach(name -> end.putTrailers(name, trailers.get(key(name))));
-    return end.build().toByteArray();
+  static byte[] encodeEnd(Status status) {
+    return StreamEnd.newBuilder()
+        .setCode(status.getCode().value())
+        .setDescription(Objects.toString(status.getDescription(), ""))
+        .build()
+        .toByteArray();
   }
 
-  private static Metadata.Key<String> key(String name) {
-    return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
-  }
-
-  @Override
-  public InputStream stream(List<Packet<T>> packets) {
-    throw new UnsupportedOperationException("outbound packets are encoded as they are sent");
-  }
-
-  @Override
-  public List<Packet<T>> parse(InputStream in) {
-    List<Packet<T>> packets = new ArrayList<>();
+  static List<Packet> parse(StreamType carried, InputStream in) {
+    List<Packet> packets = new ArrayList<>();
     byte[] header = new byte[HEADER_BYTES];
     try {
       while (in.available() > 0) {
@@ -118,39 +80,36 @@ final class PacketCodec<T> implements MethodDescriptor.Marshaller<List<Packet<T>
         }
         // A view, so that a message is parsed directly from gRPC's buffers.
         InputStream body = ByteStreams.limit(in, length);
-        packets.add(parse(header[0], Bytes.getLong(header, STREAM_AT), body));
+        packets.add(parse(carried, header[0], Bytes.getLong(header, STREAM_AT), body));
         body.skipNBytes(body.available());
       }
     } catch (IOException | IllegalArgumentException e) {
-      packets.add(new Packet.Malformed<>("a malformed packet: " + e.getMessage()));
+      packets.add(new Packet.Malformed("a malformed packet: " + e.getMessage()));
     }
     return packets;
   }
 
-  private Packet<T> parse(int type, long stream, InputStream body) throws IOException {
+  private static Packet parse(StreamType carried, int type, long stream, InputStream body)
+      throws IOException {
     int length = body.available();
     return switch (type) {
       case OPEN ->
-          new Packet.Open<>(stream, new String(body.readNBytes(length), StandardCharsets.US_ASCII));
-      case ACCEPT -> new Packet.Accept<>(stream);
-      case DATA -> new Packet.Data<>(stream, messages.parse(body), HEADER_BYTES + length);
+          new Packet.Open(stream, new String(body.readNBytes(length), StandardCharsets.US_ASCII));
+      case ACCEPT -> new Packet.Accept(stream);
+      case DATA -> new Packet.Data(stream, carried.parse(body), HEADER_BYTES + length);
       case CREDIT -> {
         if (length != Long.BYTES) {
           throw new IOException("invalid credit");
         }
-        yield new Packet.Credit<>(stream, Bytes.getLong(body.readNBytes(length), 0));
+        yield new Packet.Credit(stream, Bytes.getLong(body.readNBytes(length), 0));
       }
       case END -> {
         StreamEnd end = StreamEnd.parseFrom(body.readNBytes(length));
-        Metadata trailers = new Metadata();
-        end.getTrailersMap().forEach((name, value) -> trailers.put(key(name), value));
-        yield new Packet.End<>(
-            stream,
-            Status.fromCodeValue(end.getCode()).withDescription(end.getDescription()),
-            trailers);
+        yield new Packet.End(
+            stream, Status.fromCodeValue(end.getCode()).withDescription(end.getDescription()));
       }
       case HEARTBEAT ->
-          new Packet.Heartbeat<>(
+          new Packet.Heartbeat(
               length == Long.BYTES ? Bytes.getLong(body.readNBytes(length), 0) : 0);
       default -> throw new IOException("unknown type " + type);
     };

@@ -17,7 +17,7 @@ final class PacketWriter {
 
   private final Consumer<FrameStream> call;
   private final Executor loop;
-  private final byte[] frame;
+  private final byte[] frame = new byte[FRAME_BYTES_MAX];
   private int length;
   private boolean flushScheduled;
   private boolean closed;
@@ -26,12 +26,10 @@ final class PacketWriter {
    * Creates a writer.
    *
    * @param call consumes a frame before it returns
-   * @param messageBytesMax the size of the largest frame that the receiver accepts
    */
-  PacketWriter(Consumer<FrameStream> call, Executor loop, int messageBytesMax) {
+  PacketWriter(Consumer<FrameStream> call, Executor loop) {
     this.call = call;
     this.loop = loop;
-    frame = new byte[Math.min(FRAME_BYTES_MAX, messageBytesMax)];
   }
 
   void write(int type, long stream, byte[] body) {

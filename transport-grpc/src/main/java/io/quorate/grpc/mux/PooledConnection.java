@@ -2,25 +2,32 @@
 
 package io.quorate.grpc.mux;
 
-import io.grpc.CallOptions;
 import io.grpc.Channel;
-import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
-import io.grpc.MethodDescriptor;
+import io.grpc.Metadata;
 import io.grpc.Status;
+import io.quorate.api.GroupId;
 import io.quorate.grpc.EventLoops;
-import io.quorate.grpc.codec.GrpcMethodDescriptors;
+import io.quorate.grpc.codec.Frame;
+import io.quorate.grpc.codec.GroupHeader;
+import io.quorate.grpc.codec.MessageLimit;
+import io.quorate.grpc.codec.MessageStream;
+import io.quorate.grpc.codec.StreamType;
+import java.util.EnumMap;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A connection that several groups use. They share its streams, unless it has a single client.
  *
- * <p>All methods except {@link #newCall} must be called on the connection's event loop.
+ * <p>All methods except {@link #channel} and {@link #mode} must be called on the connection's event
+ * loop.
  */
-final class PooledConnection extends Channel {
+final class PooledConnection {
   /** How the connection carries new calls. */
   enum Mode {
     /** The server has not been asked for shared streams. */
@@ -33,16 +40,19 @@ final class PooledConnection extends Channel {
   private static final int REJECTIONS_MAX = 256;
 
   private static final long BORROW_GRACE_NANOS = 1_000_000_000;
+  private static final Status NOT_THE_DIALER =
+      Status.UNIMPLEMENTED.withDescription("only the dialer may open streams");
 
   private final ManagedChannel channel;
-  private final List<SharedStreamDialer<?>> streams = new CopyOnWriteArrayList<>();
+  private final ConnectionTarget target;
+  private final Map<StreamType, SharedStream> streams = new EnumMap<>(StreamType.class);
   private volatile Mode mode = Mode.UNDECIDED;
-  private boolean forClients;
   private int users;
   private int acceptedUsers;
   private int rejections;
 
-  PooledConnection(ManagedChannel channel) {
+  PooledConnection(ManagedChannel channel, ConnectionTarget target) {
+    this.target = target;
     this.channel = channel;
   }
 
@@ -56,49 +66,51 @@ final class PooledConnection extends Channel {
    * @param onShared called when the server has accepted the streams
    * @param onBroken called at least once if the streams cannot be opened, or the connection ends
    */
-  void negotiate(ConnectionTarget target, Runnable onShared, Consumer<Status> onBroken) {
+  void negotiate(Runnable onShared, Consumer<Status> onBroken) {
     mode = Mode.NEGOTIATING;
-    forClients = !target.peer();
-    Runnable onAccepted =
+    for (StreamType type :
+        target.peer()
+            ? List.of(StreamType.PEER, StreamType.PRIORITY)
+            : List.of(StreamType.CLIENT)) {
+      var call =
+          new DialedCall<>(
+              channel,
+              type.sharedMethod(),
+              in -> PacketCodec.parse(type, in),
+              MessageLimit.headers(target.messageBytesMax()));
+      streams.put(
+          type,
+          new SharedStream(
+              type, call, EventLoops.get().serial(), (stream, _) -> stream.close(NOT_THE_DIALER)));
+    }
+    Runnable onOpened =
         () -> {
-          if (streams.stream().allMatch(SharedStreamDialer::isAccepted)) {
+          if (streams.values().stream().allMatch(SharedStream::isOpen)) {
             mode = Mode.SHARED;
             onShared.run();
           }
         };
-    Consumer<Status> onEnded =
-        status -> {
-          onBroken.accept(status);
-          streams.forEach(stream -> stream.end(status));
-        };
-    if (target.peer()) {
-      streams.add(
-          new SharedStreamDialer<>(channel, GrpcMethodDescriptors.EXCHANGE, onAccepted, onEnded));
-      streams.add(
-          new SharedStreamDialer<>(channel, GrpcMethodDescriptors.PRIORITY, onAccepted, onEnded));
-    } else {
-      streams.add(
-          new SharedStreamDialer<>(channel, GrpcMethodDescriptors.CALLS, onAccepted, onEnded));
-    }
-    streams.forEach(stream -> stream.start(target.messageBytesMax()));
+    streams
+        .values()
+        .forEach(stream -> stream.start(onOpened, onBroken.andThen(this::closeStreams)));
   }
 
-  @Override
-  public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+  private void closeStreams(Status status) {
+    streams.values().forEach(stream -> stream.close(status));
+  }
+
+  /** Returns a stream that has not been started, to a group or to any group if it is null. */
+  MessageStream<Frame> newStream(StreamType type, @Nullable GroupId group) {
     if (mode == Mode.SHARED) {
-      for (SharedStreamDialer<?> stream : streams) {
-        ClientCall<Q, R> call = stream.newCall(method);
-        if (call != null) {
-          return call;
-        }
-      }
+      return Objects.requireNonNull(streams.get(type)).newStream(group);
     }
-    return channel.newCall(method, options);
+    Metadata headers = GroupHeader.of(group);
+    headers.merge(MessageLimit.headers(target.messageBytesMax()));
+    return new DialedCall<>(channel, type.method(), type::parse, headers);
   }
 
-  @Override
-  public String authority() {
-    return channel.authority();
+  Channel channel() {
+    return channel;
   }
 
   boolean isConnected() {
@@ -139,9 +151,9 @@ final class PooledConnection extends Channel {
     if (!isUnused()) {
       return;
     }
-    if (forClients && mode == Mode.SHARED) {
+    if (!target.peer() && mode == Mode.SHARED) {
       // Let the short calls that have borrowed this connection start and finish.
-      streams.forEach(stream -> stream.end(Status.CANCELLED.withDescription("closing")));
+      closeStreams(Status.CANCELLED.withDescription("closing"));
       EventLoops.get().scheduleHere(channel::shutdown, BORROW_GRACE_NANOS);
     } else {
       channel.shutdownNow();

@@ -4,10 +4,14 @@ package io.quorate.grpc.mux;
 
 import io.grpc.Channel;
 import io.grpc.Status;
+import io.quorate.api.GroupId;
 import io.quorate.core.time.Backoff;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.GrpcChannelFactory;
+import io.quorate.grpc.codec.Frame;
+import io.quorate.grpc.codec.MessageStream;
+import io.quorate.grpc.codec.StreamType;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -90,7 +94,9 @@ public final class SharedConnector {
 
   @Nullable Channel sharedConnection() {
     PooledConnection current = connection;
-    return current != null && current.mode() == PooledConnection.Mode.SHARED ? current : null;
+    return current != null && current.mode() == PooledConnection.Mode.SHARED
+        ? current.channel()
+        : null;
   }
 
   /** Serves the waiting requests, or starts the attempt that they need. */
@@ -126,7 +132,6 @@ public final class SharedConnector {
     CompletableFuture<Void> own = startAttempt();
     if (current != null) {
       current.negotiate(
-          target,
           () -> onConnected(own, current),
           status -> {
             retire(current);
@@ -144,7 +149,7 @@ public final class SharedConnector {
         target.tls(),
         target.token(),
         target.messageBytesMax(),
-        channel -> loop.execute(() -> onChannel(new PooledConnection(channel))),
+        channel -> loop.execute(() -> onChannel(new PooledConnection(channel, target))),
         status -> loop.execute(() -> onNoChannel(status)));
   }
 
@@ -383,9 +388,14 @@ public final class SharedConnector {
       }
     }
 
-    /** Returns the channel on which the group opens its calls. */
+    /** Returns a stream that has not been started. Must be called on the event loop. */
+    public MessageStream<Frame> newStream(StreamType type, @Nullable GroupId group) {
+      return leased.newStream(type, group);
+    }
+
+    /** Returns the channel for unary calls. */
     public Channel channel() {
-      return leased;
+      return leased.channel();
     }
 
     /** Makes later requests open a new connection. The current users keep this one. */

@@ -4,17 +4,14 @@ package io.quorate.grpc.mux;
 
 import io.grpc.Attributes;
 import io.grpc.Grpc;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.quorate.api.GroupId;
 import io.quorate.core.sleep.CongestionDetector;
 import io.quorate.core.sleep.ProcessFailureDetector;
 import io.quorate.grpc.EventLoops;
-import io.quorate.grpc.MessageStream;
 import io.quorate.grpc.codec.FrameStream;
-import io.quorate.grpc.codec.GrpcMethodDescriptors;
-import io.quorate.grpc.codec.MessageLimit;
-import java.io.InputStream;
+import io.quorate.grpc.codec.MessageStream;
+import io.quorate.grpc.codec.StreamType;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -36,54 +33,79 @@ import org.slf4j.LoggerFactory;
  * <p>There is no send queue. While gRPC's buffer is full, messages stay in the bounded queues of
  * their groups, which then take turns.
  */
-final class SharedStream<T> {
+final class SharedStream implements MessageStream.Listener<List<Packet>> {
   private static final Logger log = LoggerFactory.getLogger(SharedStream.class);
 
-  /** The number of bytes that gRPC may buffer before the stream is no longer ready. */
-  static final int READY_BELOW_BYTES = 256 << 10;
-
-  final MethodDescriptor<T, T> method;
-  final Attributes attributes;
   final Executor loop;
   final PacketWriter writer;
-  final int remoteMessageBytesMax;
-  private final MessageStream<InputStream> call;
+  private final StreamType type;
+  private final MessageStream<List<Packet>> call;
+  private final AtomicLong lastNumber = new AtomicLong();
 
   /** Starts or ends a virtual stream that the other side has opened to a group. */
-  private final BiConsumer<VirtualStream<T>, String> acceptor;
+  private final BiConsumer<VirtualStream, String> acceptor;
 
-  private final Map<Long, VirtualStream<T>> streams = new ConcurrentHashMap<>();
-  private final NavigableSet<VirtualStream<T>> waiting = // guarded by this
+  private final Map<Long, VirtualStream> streams = new ConcurrentHashMap<>();
+  private final NavigableSet<VirtualStream> waiting = // guarded by this
       new TreeSet<>(
-          Comparator.<VirtualStream<T>>comparingLong(stream -> stream.turnAtBytes)
+          Comparator.<VirtualStream>comparingLong(stream -> stream.turnAtBytes)
               .thenComparingLong(stream -> stream.number));
   private final AtomicLong sentBytes = new AtomicLong();
-  private final ProcessFailureDetector detector = new ProcessFailureDetector(System.nanoTime());
+  private ProcessFailureDetector detector = new ProcessFailureDetector(System.nanoTime());
   private volatile boolean responsive;
   private volatile @Nullable Status endStatus;
 
+  /** Negative until the other side has accepted the stream. */
+  volatile int remoteMessageBytesMax = -1;
+
+  private Runnable onOpened = () -> {};
+  private Consumer<Status> onClosed = _ -> {};
+
   SharedStream(
-      MethodDescriptor<T, T> method,
-      MessageStream<InputStream> call,
-      BiConsumer<VirtualStream<T>, String> acceptor,
-      Attributes attributes,
-      Metadata remoteHeaders,
-      Executor loop) {
-    this.method = method;
+      StreamType type,
+      MessageStream<List<Packet>> call,
+      Executor loop,
+      BiConsumer<VirtualStream, String> acceptor) {
+    this.type = type;
     this.call = call;
-    this.acceptor = acceptor;
-    this.attributes = attributes;
     this.loop = loop;
-    remoteMessageBytesMax = MessageLimit.read(remoteHeaders);
-    writer = new PacketWriter(this::write, loop, remoteMessageBytesMax);
+    this.acceptor = acceptor;
+    writer = new PacketWriter(this::write, loop);
+  }
+
+  /** Starts the call, unless this stream has been closed already. */
+  void start(Runnable opened, Consumer<Status> closed) {
+    onOpened = opened;
+    onClosed = closed;
+    if (endStatus == null) {
+      call.start(this);
+    }
   }
 
   /** Starts the heartbeats if this is the priority stream, where no entries can delay them. */
-  void start() {
-    if (method.equals(GrpcMethodDescriptors.PRIORITY)) {
+  @Override
+  public void onOpen(int messageBytesMax) {
+    remoteMessageBytesMax = messageBytesMax;
+    if (type == StreamType.PRIORITY && endStatus == null) {
       responsive = true;
+      detector = new ProcessFailureDetector(System.nanoTime()); // It counts from now.
       heartbeat();
     }
+    onOpened.run();
+  }
+
+  boolean isOpen() {
+    return remoteMessageBytesMax >= 0;
+  }
+
+  Attributes attributes() {
+    return call.attributes();
+  }
+
+  /** Returns a stream to a group, or to any group if it is null. */
+  VirtualStream newStream(@Nullable GroupId group) {
+    return new VirtualStream(
+        this, lastNumber.incrementAndGet(), group == null ? "" : group.value());
   }
 
   private void heartbeat() {
@@ -102,7 +124,7 @@ final class SharedStream<T> {
       long silentNanos = detector.silentNanos(nowNanos);
       streams
           .values()
-          .forEach(stream -> stream.notifyObserver(observer -> observer.onOverdue(silentNanos)));
+          .forEach(stream -> stream.notifyListener(listener -> listener.onOverdue(silentNanos)));
     }
   }
 
@@ -113,7 +135,7 @@ final class SharedStream<T> {
     congestion.onHeartbeat(detector.silentNanos(nowNanos), streams.size(), nowNanos);
     if (detector.onHeartbeat(nowNanos)) {
       responsive = true;
-      streams.values().forEach(stream -> stream.notifyObserver(ProcessMonitor.Observer::onResumed));
+      streams.values().forEach(stream -> stream.notifyListener(MessageStream.Listener::onResumed));
     }
   }
 
@@ -133,15 +155,15 @@ final class SharedStream<T> {
     }
   }
 
-  void add(VirtualStream<T> stream) {
+  void add(VirtualStream stream) {
     streams.put(stream.number, stream);
     Status status = endStatus;
     if (status != null) { // A concurrent close may have missed the stream.
-      stream.end(status, new Metadata());
+      stream.close(status);
     }
   }
 
-  synchronized void remove(VirtualStream<T> stream) {
+  synchronized void remove(VirtualStream stream) {
     streams.remove(stream.number);
     waiting.remove(stream);
   }
@@ -149,7 +171,7 @@ final class SharedStream<T> {
   /**
    * Returns true if gRPC can take a frame. Otherwise the stream is notified when it has its turn.
    */
-  synchronized boolean isReadyFor(VirtualStream<T> stream) {
+  synchronized boolean isReadyFor(VirtualStream stream) {
     if (call.isReady()) {
       return true;
     }
@@ -163,49 +185,62 @@ final class SharedStream<T> {
     return false;
   }
 
-  void onReady() {
-    for (VirtualStream<T> next = nextWaiting(); next != null; next = nextWaiting()) {
-      next.onReady();
+  @Override
+  public void onReady() {
+    for (VirtualStream next = nextWaiting(); next != null; next = nextWaiting()) {
+      next.notifyListener(MessageStream.Listener::onReady);
     }
   }
 
-  private synchronized @Nullable VirtualStream<T> nextWaiting() {
+  private synchronized @Nullable VirtualStream nextWaiting() {
     return waiting.isEmpty() || !call.isReady() ? null : waiting.pollFirst();
   }
 
-  void onFrame(List<Packet<T>> packets) {
-    for (Packet<T> packet : packets) {
+  @Override
+  public void onMessage(List<Packet> packets) {
+    for (Packet packet : packets) {
       if (endStatus != null) {
         return;
       }
       switch (packet) {
-        case Packet.Data<T> data -> ifOpen(data.stream(), stream -> stream.onData(data));
-        case Packet.Credit<T> credit ->
+        case Packet.Data data -> ifOpen(data.stream(), stream -> stream.onData(data));
+        case Packet.Credit credit ->
             ifOpen(credit.stream(), stream -> stream.onCredit(credit.bytes()));
-        case Packet.Open<T> open -> onOpen(open);
-        case Packet.Accept<T> accept -> ifOpen(accept.stream(), VirtualStream::onAccepted);
-        case Packet.End<T> end ->
-            ifOpen(end.stream(), stream -> stream.onEnd(end.status(), end.trailers()));
-        case Packet.Heartbeat<T> heartbeat -> onHeartbeat(heartbeat.congestionNanos());
-        case Packet.Malformed<T> malformed -> fail(malformed.reason());
+        case Packet.Open open -> accept(open);
+        case Packet.Accept accept -> ifOpen(accept.stream(), VirtualStream::onAccepted);
+        case Packet.End end -> ifOpen(end.stream(), stream -> stream.onEnd(end.status()));
+        case Packet.Heartbeat heartbeat -> onHeartbeat(heartbeat.congestionNanos());
+        case Packet.Malformed malformed -> fail(malformed.reason());
       }
     }
+    call.request();
+  }
+
+  @Override
+  public void onInputEnded() {
+    close(Status.OK);
+  }
+
+  @Override
+  public void onClose(Status status) {
+    onClosed.accept(status);
+    close(status);
   }
 
   /** Ignores packets that were in flight when this side ended their stream. */
-  private void ifOpen(long number, Consumer<VirtualStream<T>> action) {
-    VirtualStream<T> stream = streams.get(number);
+  private void ifOpen(long number, Consumer<VirtualStream> action) {
+    VirtualStream stream = streams.get(number);
     if (stream != null) {
       action.accept(stream);
     }
   }
 
-  private void onOpen(Packet.Open<T> open) {
+  private void accept(Packet.Open open) {
     if (streams.containsKey(open.stream())) {
       fail("a duplicate stream number");
       return;
     }
-    VirtualStream<T> stream = new VirtualStream<>(this, open.stream());
+    VirtualStream stream = new VirtualStream(this, open.stream(), null);
     add(stream);
     stream.runIsolated(() -> acceptor.accept(stream, open.group()));
   }
@@ -213,7 +248,7 @@ final class SharedStream<T> {
   private void fail(String received) {
     log.warn(
         "closing the connection to {}: received {}",
-        attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
+        attributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
         received);
     close(Status.INVALID_ARGUMENT.withDescription("received " + received));
   }
@@ -227,11 +262,10 @@ final class SharedStream<T> {
     responsive = false;
     writer.close();
     try {
-      call.close(status, new Metadata());
+      call.close(status);
     } finally {
       EventLoops.get()
-          .forEachInBatches(
-              List.copyOf(streams.values()), stream -> stream.onEnd(status, new Metadata()));
+          .forEachInBatches(List.copyOf(streams.values()), stream -> stream.onEnd(status));
     }
   }
 }

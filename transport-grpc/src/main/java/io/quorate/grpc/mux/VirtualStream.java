@@ -3,12 +3,10 @@
 package io.quorate.grpc.mux;
 
 import io.grpc.Attributes;
-import io.grpc.ClientCall;
-import io.grpc.Metadata;
 import io.grpc.Status;
+import io.quorate.grpc.codec.Frame;
 import io.quorate.grpc.codec.FrameStream;
-import io.quorate.grpc.codec.GroupHeader;
-import io.quorate.grpc.codec.MessageLimit;
+import io.quorate.grpc.codec.MessageStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Objects;
@@ -24,17 +22,14 @@ import org.slf4j.LoggerFactory;
  * One group's share of a {@link SharedStream}. It has its own flow control window, so a group that
  * stops reading blocks only its own sender. The methods named {@code on...} and the listener run on
  * the event loop. Any thread may call the others.
- *
- * <p>The dialing side uses this class as its gRPC call. The accepting side wraps it in a {@link
- * VirtualServerCall}.
  */
-final class VirtualStream<T> extends ClientCall<T, T> implements ProcessMonitor {
+final class VirtualStream implements MessageStream<Frame> {
   private static final Logger log = LoggerFactory.getLogger(VirtualStream.class);
 
   /** A sender may start a message while fewer bytes are undelivered. Part of the wire protocol. */
   static final int WINDOW_BYTES = 4 << 20;
 
-  final SharedStream<T> shared;
+  final SharedStream shared;
   final long number;
   volatile long lastMessageBytes;
 
@@ -43,48 +38,47 @@ final class VirtualStream<T> extends ClientCall<T, T> implements ProcessMonitor 
 
   private final AtomicLong windowBytes = new AtomicLong(WINDOW_BYTES);
   private final AtomicBoolean ended = new AtomicBoolean();
-  private volatile Listener<T> listener = new Listener<>() {};
-  private volatile @Nullable Observer observer;
+  private volatile @Nullable Listener<Frame> listener;
 
-  private final Queue<Packet.Data<T>> inbound = new ArrayDeque<>(1); // guarded by this
+  /** The group to which this side opens the stream, or null if the other side has opened it. */
+  private final @Nullable String group;
+
+  private final Queue<Packet.Data> inbound = new ArrayDeque<>(1); // guarded by this
   private long requested; // guarded by this
   private long inboundBytes;
   private long uncreditedBytes;
 
-  VirtualStream(SharedStream<T> shared, long number) {
+  VirtualStream(SharedStream shared, long number, @Nullable String group) {
     this.shared = shared;
     this.number = number;
+    this.group = group;
   }
 
   @Override
-  public void start(Listener<T> listener, Metadata headers) {
-    listen(listener);
-    shared.add(this);
-    String group = Objects.toString(GroupHeader.read(headers), "");
-    shared.writer.write(PacketCodec.OPEN, number, group.getBytes(StandardCharsets.US_ASCII));
-  }
-
-  void listen(Listener<T> listener) {
-    this.listener = listener;
-  }
-
-  @Override
-  public Attributes getAttributes() {
-    return shared.attributes;
+  public void start(Listener<Frame> to) {
+    listener = to;
+    request();
+    if (group == null) {
+      shared.writer.write(PacketCodec.ACCEPT, number, new byte[0]);
+      onAccepted();
+    } else {
+      shared.add(this);
+      shared.writer.write(PacketCodec.OPEN, number, group.getBytes(StandardCharsets.US_ASCII));
+    }
   }
 
   @Override
-  public void observe(Observer observer) {
-    this.observer = observer;
-  }
-
-  boolean isEnded() {
-    return ended.get();
+  public Attributes attributes() {
+    return shared.attributes();
   }
 
   @Override
-  public boolean isResponsive() {
+  public boolean isMonitored() {
     return !isEnded() && shared.isResponsive();
+  }
+
+  private boolean isEnded() {
+    return ended.get();
   }
 
   @Override
@@ -93,19 +87,17 @@ final class VirtualStream<T> extends ClientCall<T, T> implements ProcessMonitor 
   }
 
   @Override
-  public void sendMessage(T message) {
+  public void write(FrameStream body) {
     if (isEnded()) {
       return;
     }
-    FrameStream body = (FrameStream) shared.method.streamRequest(message);
     long bytes = (long) PacketCodec.HEADER_BYTES + body.available();
     if (bytes > shared.remoteMessageBytesMax) {
       // The receiver would close the shared stream, and disconnect the other groups too.
-      end(
+      close(
           Status.RESOURCE_EXHAUSTED.withDescription(
               "a message of %s bytes exceeds the receiver's limit of %s bytes. Increase quorate.grpc.message"
-                  .formatted(bytes, shared.remoteMessageBytesMax)),
-          new Metadata());
+                  .formatted(bytes, shared.remoteMessageBytesMax)));
       return;
     }
     windowBytes.addAndGet(-bytes);
@@ -114,51 +106,43 @@ final class VirtualStream<T> extends ClientCall<T, T> implements ProcessMonitor 
   }
 
   @Override
-  public synchronized void request(int messages) {
+  public synchronized void request() {
     if (requested == 0 && !inbound.isEmpty()) {
       shared.loop.execute(this::deliver);
     }
-    requested += messages;
-  }
-
-  @Override
-  public void cancel(@Nullable String message, @Nullable Throwable cause) {
-    end(Status.CANCELLED.withDescription(message).withCause(cause), new Metadata());
-  }
-
-  @Override
-  public void halfClose() {
-    // The servers respond to a half-close by ending the call, so this skips a round trip.
-    end(Status.OK, new Metadata());
+    requested++;
   }
 
   /** Ends the stream after the messages sent so far, and notifies the listeners on both sides. */
-  void end(Status status, Metadata trailers) {
+  @Override
+  public void close(Status status) {
     if (!ended.getAndSet(true)) {
-      shared.writer.write(PacketCodec.END, number, PacketCodec.encodeEnd(status, trailers));
-      shared.loop.execute(() -> finish(status, trailers));
+      shared.writer.write(PacketCodec.END, number, PacketCodec.encodeEnd(status));
+      shared.loop.execute(() -> finish(status));
     }
   }
 
-  void onEnd(Status status, Metadata trailers) {
+  void onEnd(Status status) {
     if (!ended.getAndSet(true)) {
-      finish(status, trailers);
+      finish(status);
     }
   }
 
-  private void finish(Status status, Metadata trailers) {
+  private void finish(Status status) {
     shared.remove(this);
     synchronized (this) {
       inbound.clear();
     }
-    runIsolated(() -> listener.onClose(status, trailers));
+    Listener<Frame> to = listener;
+    if (to != null) {
+      runIsolated(() -> to.onClose(status));
+    }
   }
 
-  void onData(Packet.Data<T> data) {
+  void onData(Packet.Data data) {
     if (inboundBytes >= WINDOW_BYTES) {
-      end(
-          Status.RESOURCE_EXHAUSTED.withDescription("the sender exceeded its flow control window"),
-          new Metadata());
+      close(
+          Status.RESOURCE_EXHAUSTED.withDescription("the sender exceeded its flow control window"));
       return;
     }
     inboundBytes += data.bytes();
@@ -169,19 +153,19 @@ final class VirtualStream<T> extends ClientCall<T, T> implements ProcessMonitor 
   }
 
   private void deliver() {
-    for (Packet.Data<T> data = nextRequested(); data != null; data = nextRequested()) {
+    for (Packet.Data data = nextRequested(); data != null; data = nextRequested()) {
       inboundBytes -= data.bytes();
       uncreditedBytes += data.bytes();
       if (uncreditedBytes >= WINDOW_BYTES / 8) {
         shared.writer.write(PacketCodec.CREDIT, number, PacketCodec.encodeLong(uncreditedBytes));
         uncreditedBytes = 0;
       }
-      T message = data.message();
-      runIsolated(() -> listener.onMessage(message));
+      Frame message = data.message();
+      runIsolated(() -> Objects.requireNonNull(listener).onMessage(message));
     }
   }
 
-  private synchronized Packet.@Nullable Data<T> nextRequested() {
+  private synchronized Packet.@Nullable Data nextRequested() {
     if (requested == 0 || inbound.isEmpty() || isEnded()) {
       return null;
     }
@@ -191,24 +175,18 @@ final class VirtualStream<T> extends ClientCall<T, T> implements ProcessMonitor 
 
   void onCredit(long bytes) {
     if (windowBytes.getAndAdd(bytes) <= 0) {
-      onReady();
+      notifyListener(Listener::onReady);
     }
   }
 
   void onAccepted() {
-    runIsolated(() -> listener.onHeaders(MessageLimit.headers(shared.remoteMessageBytesMax)));
+    notifyListener(to -> to.onOpen(shared.remoteMessageBytesMax));
   }
 
-  void onReady() {
-    if (!isEnded()) {
-      runIsolated(listener::onReady);
-    }
-  }
-
-  void notifyObserver(Consumer<Observer> notification) {
-    Observer known = observer;
-    if (known != null && !isEnded()) {
-      runIsolated(() -> notification.accept(known));
+  void notifyListener(Consumer<Listener<Frame>> event) {
+    Listener<Frame> to = listener;
+    if (to != null && !isEnded()) {
+      runIsolated(() -> event.accept(to));
     }
   }
 
@@ -218,9 +196,7 @@ final class VirtualStream<T> extends ClientCall<T, T> implements ProcessMonitor 
       callback.run();
     } catch (Throwable e) {
       log.error("closing a stream because its listener failed", e);
-      end(
-          Status.INTERNAL.withDescription("the stream's listener failed").withCause(e),
-          new Metadata());
+      close(Status.INTERNAL.withDescription("the stream's listener failed").withCause(e));
     }
   }
 }

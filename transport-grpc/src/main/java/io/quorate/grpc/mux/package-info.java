@@ -1,11 +1,11 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Shares connections and gRPC streams between groups. Each group uses a virtual stream
- * that behaves like a gRPC call, so it keeps its own handshake, access checks and flow control.
+ * Internal: Shares connections and gRPC streams between groups. Each group has a virtual stream,
+ * with its own handshake, access checks and flow control.
  *
  * <p>Starting points: {@link io.quorate.grpc.mux.ChannelPool}, {@link
- * io.quorate.grpc.mux.SharedStreamAcceptor}.
+ * io.quorate.grpc.mux.StreamAcceptor}.
  */
 @NullMarked
 package io.quorate.grpc.mux;

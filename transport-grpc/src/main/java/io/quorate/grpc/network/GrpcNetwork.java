@@ -101,8 +101,7 @@ public final class GrpcNetwork implements Network {
     ListenAddress listen = settings.listen().bindAddress(place.address());
     AccessControl access = protect(listen);
     callsAsReplica = true; // Even without rules, because the leader may have some.
-    ServerConfig.Limits defaults = ServerConfig.Limits.DEFAULT;
-    ServerConfig serverConfig =
+    var serverConfig =
         new ServerConfig(
             place.group(),
             place.self(),
@@ -110,11 +109,7 @@ public final class GrpcNetwork implements Network {
             place.members(),
             settings.tls(),
             access,
-            new ServerConfig.Limits(
-                settings.messageBytesMax(),
-                defaults.callsMax(),
-                defaults.repliesBytesMax(),
-                defaults.frameBytes()));
+            settings.limits());
     awaitEndOfCongestion();
     GrpcServer server = null;
     try {
@@ -197,20 +192,8 @@ public final class GrpcNetwork implements Network {
         place.members(),
         settings.tls(),
         access,
-        peerLimits(),
+        settings.limits(),
         generation);
-  }
-
-  private PeerConfig.Limits peerLimits() {
-    PeerConfig.Limits defaults = PeerConfig.Limits.DEFAULT;
-    return new PeerConfig.Limits(
-        settings.peerQueueBytesMax(),
-        Math.min(defaults.frameBytesMax(), settings.messageBytesMax()),
-        settings.messageBytesMax(),
-        settings.reconnectMin(),
-        settings.reconnectMax(),
-        defaults.mismatchRetry(),
-        defaults.handshakeTimeout());
   }
 
   @Override
@@ -228,26 +211,15 @@ public final class GrpcNetwork implements Network {
       throw new StartException(String.valueOf(e.getMessage()), e);
     }
     return new RemoteReplicaClient(
-        new ClientConfig(group, tls, token, clientLimits(), callsAsReplica), address);
+        new ClientConfig(group, tls, token, settings.limits(), callsAsReplica), address);
   }
 
   @Override
   public RemoteReplica connectAsReplica(GroupId group, Endpoint address) {
     // Send no token. As on a peer connection, the replica authenticates only with its certificate.
-    var config = new ClientConfig(group, settings.tls(), null, clientLimits(), /* replica= */ true);
+    var config =
+        new ClientConfig(group, settings.tls(), null, settings.limits(), /* replica= */ true);
     return new RemoteReplicaClient(config, address);
-  }
-
-  private ClientConfig.Limits clientLimits() {
-    ClientConfig.Limits defaults = ClientConfig.Limits.DEFAULT;
-    return new ClientConfig.Limits(
-        defaults.callsMax(),
-        defaults.queueBytesMax(),
-        defaults.frameBytes(),
-        settings.messageBytesMax(),
-        settings.reconnectMin(),
-        settings.reconnectMax(),
-        defaults.handshakeTimeout());
   }
 
   @Override

@@ -2,7 +2,6 @@
 
 package io.quorate.grpc.peer;
 
-import io.grpc.ServerServiceDefinition;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.Member;
 import io.quorate.core.port.MessageCodec;
@@ -12,8 +11,8 @@ import io.quorate.core.sleep.CongestionDetector;
 import io.quorate.core.sleep.WakeUpPacer;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.EventLoops;
-import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.mux.ChannelPool;
+import io.quorate.grpc.mux.StreamAcceptor;
 import io.quorate.node.config.Endpoint;
 import java.util.List;
 import java.util.SortedMap;
@@ -36,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * of queued ones. Messages are batched into frames, which reduces the per-message overhead.
  *
  * <p>I/O and message delivery to the listener run on the shared event loops. Inbound connections
- * arrive through {@link #service()}, which is registered with the node's {@link
+ * arrive through {@link #acceptor()}, which is registered with the node's {@link
  * io.quorate.grpc.server.GrpcServer}.
  */
 public final class GrpcTransport implements Transport {
@@ -48,7 +47,7 @@ public final class GrpcTransport implements Transport {
   private final PeerRegistry peers;
   private final CongestionDetector congestion = EventLoops.get().congestion();
   private final CongestionDetector.Registration load = congestion.register();
-  private final ServerServiceDefinition service;
+  private final PeerAcceptor acceptor;
 
   /**
    * Creates a transport, which is inactive until {@link #start}.
@@ -64,19 +63,12 @@ public final class GrpcTransport implements Transport {
     wakeUps = channels.wakeUps();
     inbox = new InboundMessageHandler(codec, stats);
     peers = new PeerRegistry(config, channels, inbox, stats);
-    PeerAcceptor acceptor = new PeerAcceptor(config, peers, inbox, stats);
-    service =
-        ServerServiceDefinition.builder(GrpcMethodDescriptors.PEER_SERVICE)
-            .addMethod(GrpcMethodDescriptors.EXCHANGE, acceptor)
-            .addMethod(
-                GrpcMethodDescriptors.PRIORITY,
-                (call, _) -> PriorityStream.accept(call, acceptor.mainStreamOf(call), inbox))
-            .build();
+    acceptor = new PeerAcceptor(peers);
   }
 
-  /** Returns the service that the node's server must register to accept peer connections. */
-  public ServerServiceDefinition service() {
-    return service;
+  /** Returns the handler to which the node's server must pass the streams of peers. */
+  public StreamAcceptor.Handler acceptor() {
+    return acceptor;
   }
 
   @Override

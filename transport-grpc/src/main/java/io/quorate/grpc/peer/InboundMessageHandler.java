@@ -10,8 +10,8 @@ import io.quorate.core.port.Transport;
 import io.quorate.core.port.Transport.Listener;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.grpc.ConnectionFailureReason;
-import io.quorate.grpc.codec.PeerFrame;
-import io.quorate.grpc.mux.ProcessMonitor;
+import io.quorate.grpc.EventLoops;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -55,16 +55,16 @@ final class InboundMessageHandler {
    *
    * @param dialed whether this replica opened the connection
    * @param mismatch the transport's own reason for a rejection, or null
-   * @param loop the executor on which {@code callback} receives the reason for a rejection, or null
-   *     if the peer is accepted
+   * @param callback receives the reason for a rejection, or null if the peer is accepted, on the
+   *     caller's event loop
    */
   void verifyPeer(
       NodeId from,
       byte[] theirs,
       boolean dialed,
       @Nullable ConnectionFailureReason mismatch,
-      Executor loop,
       Consumer<@Nullable ConnectionFailureReason> callback) {
+    Executor loop = EventLoops.get().current();
     handshakes.execute(() -> {
       Listener known = listener;
       Transport.Rejection refused =
@@ -86,42 +86,27 @@ final class InboundMessageHandler {
 
   /** Notifies the replica that an established connection has ended. */
   void onDisconnect(NodeId from) {
+    ifOpen(replica -> {
+      replica.lost(from);
+      replica.flush();
+      handshakes.execute(() -> replica.parted(from));
+    });
+  }
+
+  void ifOpen(Consumer<Listener> event) {
     Listener known = listener;
     if (known != null) {
-      known.lost(from);
-      known.flush();
-      handshakes.execute(() -> known.parted(from));
+      event.accept(known);
     }
   }
 
-  /** Returns an observer that passes changes in a peer's process to the replica. */
-  ProcessMonitor.Observer observerOf(NodeId peer) {
-    return new ProcessMonitor.Observer() {
-      @Override
-      public void onOverdue(long silentNanos) {
-        Listener known = listener;
-        if (known != null) {
-          known.overdue(peer, silentNanos);
-        }
-      }
-
-      @Override
-      public void onResumed() {
-        Listener known = listener;
-        if (known != null) {
-          known.resumed(peer);
-        }
-      }
-    };
-  }
-
-  void deliver(NodeId from, PeerFrame.Messages frame) {
+  void deliver(NodeId from, List<WireMessage> messages) {
     Listener to = listener;
     if (to == null) {
       return;
     }
     stats.framesReceived.increment();
-    for (WireMessage wire : frame.messages()) {
+    for (WireMessage wire : messages) {
       stats.bytesReceived.add(wire.sizeBytes());
       ProtocolMessage message;
       try {

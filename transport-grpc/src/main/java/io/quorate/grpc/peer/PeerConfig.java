@@ -6,9 +6,9 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.runtime.ReplicaContext;
 import io.quorate.grpc.TlsFiles;
+import io.quorate.grpc.TransportLimits;
 import io.quorate.grpc.access.AccessControl;
 import io.quorate.node.config.Endpoint;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -34,7 +34,7 @@ public record PeerConfig(
     SortedMap<NodeId, Endpoint> members,
     @Nullable TlsFiles tls,
     AccessControl access,
-    Limits limits,
+    TransportLimits limits,
     int generation) {
 
   /** Checks that this replica is one of the members. */
@@ -44,39 +44,6 @@ public record PeerConfig(
       throw new IllegalArgumentException(
           "node " + self + " is not one of the members " + members.keySet());
     }
-  }
-
-  /**
-   * Size limits and timeouts.
-   *
-   * @param queueBytesMax the send queue limit per peer; a larger message is accepted if the queue
-   *     is empty
-   * @param frameBytesMax the size up to which messages are batched into one frame
-   * @param messageBytesMax the maximum inbound frame size, which also limits messages
-   * @param backoffMin the initial reconnect delay, doubled after each failure
-   * @param backoffMax the maximum reconnect delay
-   * @param mismatchRetry the reconnect delay after a handshake found a configuration mismatch
-   * @param handshakeTimeout the time allowed to connect and complete the handshake
-   */
-  public record Limits(
-      long queueBytesMax,
-      int frameBytesMax,
-      int messageBytesMax,
-      Duration backoffMin,
-      Duration backoffMax,
-      Duration mismatchRetry,
-      Duration handshakeTimeout) {
-
-    /** Defaults suitable for entries of up to 64 MiB and a group within one site. */
-    public static final Limits DEFAULT =
-        new Limits(
-            64L << 20,
-            1 << 20,
-            80 << 20,
-            Duration.ofMillis(20),
-            Duration.ofSeconds(1),
-            Duration.ofSeconds(5),
-            Duration.ofSeconds(3));
   }
 
   ReplicaContext context() {

@@ -2,34 +2,25 @@
 
 package io.quorate.grpc.peer;
 
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.Metadata;
 import io.grpc.Status;
-import io.quorate.api.NodeId;
 import io.quorate.core.port.HandshakeSequence;
-import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.time.Backoff;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
 import io.quorate.grpc.EventLoops;
-import io.quorate.grpc.MessageStream;
 import io.quorate.grpc.TlsFiles;
-import io.quorate.grpc.codec.GroupHeader;
-import io.quorate.grpc.codec.GrpcMethodDescriptors;
-import io.quorate.grpc.codec.PeerFrame;
-import io.quorate.grpc.mux.ChannelPool;
+import io.quorate.grpc.codec.Frame;
+import io.quorate.grpc.codec.MessageStream;
+import io.quorate.grpc.codec.StreamType;
 import io.quorate.grpc.mux.ConnectionTarget;
 import io.quorate.grpc.mux.SharedConnector;
+import io.quorate.grpc.proto.PeerHello;
 import io.quorate.node.config.Endpoint;
-import java.util.Objects;
-import java.util.Random;
-import java.util.UUID;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Maintains the outbound connection to one peer, making one attempt at a time with backoff. Other
@@ -39,15 +30,11 @@ import org.slf4j.Logger;
 final class PeerDialer {
   private static final long START_DELAY_NANOS = 200_000_000;
 
-  private final Logger log;
   private final PeerConfig config;
   private final PeerLink link;
   private final Endpoint endpoint;
-  private final InboundMessageHandler inbox;
-  private final TransportStats stats;
   private final Backoff backoff;
   private final PeerRegistry peers;
-  private final ChannelPool channels;
 
   /**
    * Whether this replica normally initiates the connection to this peer. If not, it dials only
@@ -63,37 +50,22 @@ final class PeerDialer {
   private @Nullable Future<?> retry;
   private SharedConnector.@Nullable Member member;
 
-  PeerDialer(
-      PeerConfig config,
-      PeerLink link,
-      Endpoint endpoint,
-      InboundMessageHandler inbox,
-      TransportStats stats,
-      PeerRegistry peers,
-      ChannelPool channels) {
+  PeerDialer(PeerRegistry peers, PeerLink link, Endpoint endpoint) {
     this.peers = peers;
-    this.channels = channels;
-    this.initiator = new HandshakeSequence(config.self(), link.peer()).isInitiator();
-    this.config = config;
-    this.log = ReplicaLogger.of(PeerDialer.class, config.context());
+    this.config = peers.config;
     this.link = link;
     this.endpoint = endpoint;
-    this.inbox = inbox;
-    this.stats = stats;
-    backoff = newBackoff();
-  }
-
-  private Backoff newBackoff() {
-    return new Backoff(config.limits().backoffMin(), config.limits().backoffMax(), new Random());
+    this.initiator = new HandshakeSequence(config.self(), link.peer()).isInitiator();
+    this.backoff = config.limits().newBackoff();
   }
 
   private synchronized SharedConnector.Member member() {
     if (member == null) {
       member =
-          channels.join(
+          peers.channels.join(
               ConnectionTarget.ofPeer(endpoint, config.tls(), config.limits().messageBytesMax()),
               this,
-              this::newBackoff);
+              config.limits()::newBackoff);
     }
     return member;
   }
@@ -200,7 +172,7 @@ final class PeerDialer {
       }
     }
     if (last != null) {
-      last.stream.close(Status.CANCELLED.withDescription("closing"));
+      last.close("closing");
     }
   }
 
@@ -218,81 +190,40 @@ final class PeerDialer {
     }
   }
 
-  /** One connection attempt and its stream. Its callbacks run serially on one event loop. */
-  private final class ConnectionAttempt extends ClientCall.Listener<PeerFrame>
-      implements HandshakeSequence.End<ConnectionFailureReason> {
+  /** One connection attempt and its stream. */
+  private final class ConnectionAttempt extends PeerConnection {
     private final int number;
     private final SharedConnector.Lease lease;
-    private final ClientCall<PeerFrame, PeerFrame> call;
-    private final PeerStream stream;
-    private final NodeId peer = link.peer();
-    private @Nullable ScheduledFuture<?> timeout;
+    private Future<?> timeout = CompletableFuture.completedFuture(null);
     private @Nullable ConnectionFailureReason failure;
-    private @Nullable ClientCall<?, ?> priorityCall;
-    private @Nullable UUID runId;
+    private @Nullable MessageStream<Frame> priority;
     private long establishedNanos;
-    private boolean established;
 
     /** Whether the replica reports the mismatch, because another history may be its cause. */
     private boolean explainingMismatch;
 
-    private boolean ended;
-
     ConnectionAttempt(int number, SharedConnector.Lease lease) {
+      super(peers, lease.newStream(StreamType.PEER, config.group()));
       this.number = number;
       this.lease = lease;
-      call =
-          lease
-              .channel()
-              .newCall(
-                  GrpcMethodDescriptors.EXCHANGE,
-                  CallOptions.DEFAULT.withOnReadyThreshold(PeerStream.READY_BELOW_BYTES));
-      stream = new PeerStream(new MessageStream.Dialed<>(call), config.limits(), stats);
+      peer = link.peer();
     }
 
+    @Override
     void start() {
+      super.start();
+      Duration limit = config.limits().handshakeTimeout();
       timeout =
           EventLoops.get()
               .schedule(
-                  () ->
-                      stream.close(
-                          Status.CANCELLED.withDescription(
-                              "the handshake did not complete within "
-                                  + config.limits().handshakeTimeout().toMillis()
-                                  + " ms")),
-                  config.limits().handshakeTimeout().toNanos());
-      call.start(this, GroupHeader.of(config.group()));
-      call.request(1);
-      stream.sendHandshake(PeerHandshaker.createHello(config, inbox.handshakeState(peer)));
+                  () -> close("the handshake did not complete within " + limit.toMillis() + " ms"),
+                  limit.toNanos());
+      stream.sendHandshake(PeerHandshaker.createHello(config, peers.inbox.handshakeState(peer())));
     }
 
     @Override
-    public void onReady() {
-      stream.drain();
-    }
-
-    @Override
-    public void onMessage(PeerFrame frame) {
-      switch (frame) {
-        case PeerFrame.Hello hello -> onHello(hello);
-        case PeerFrame.Messages messages -> {
-          if (!established) {
-            fail(new PeerFrame.Malformed("messages before the handshake"));
-            return;
-          }
-          inbox.deliver(peer, messages);
-          stream.request();
-        }
-        case PeerFrame.Malformed malformed -> fail(malformed);
-      }
-    }
-
-    private void onHello(PeerFrame.Hello hello) {
-      if (established) {
-        fail(new PeerFrame.Malformed("a second handshake"));
-        return;
-      }
-      failure = PeerHandshaker.check(config, peer, peers.addresses(), hello.hello());
+    void onHandshake(PeerHello hello) {
+      failure = PeerHandshaker.check(config, peer, peers.addresses(), hello);
       if (failure != null && failure.kind() == Kind.OTHER_GROUP && member().isShared()) {
         // Several groups expect that port to be shared, but its process has started only one so
         // far.
@@ -302,13 +233,12 @@ final class PeerDialer {
       }
       if (failure != null && !PeerHandshaker.concernsReplica(failure)) {
         // The peer has already received our handshake, so it will report the same mismatch.
-        stream.close(Status.CANCELLED.withDescription(failure.text()));
+        close(failure.text());
         return;
       }
-      runId = PeerHandshaker.runId(hello.hello());
       explainingMismatch = failure != null;
-      new HandshakeSequence(config.self(), peer)
-          .onReply(this, PeerHandshaker.replicaState(hello.hello()), failure);
+      new HandshakeSequence(config.self(), peer())
+          .onReply(this, hello.getReplicaState().toByteArray(), failure);
     }
 
     @Override
@@ -317,12 +247,11 @@ final class PeerDialer {
         boolean dialed,
         @Nullable ConnectionFailureReason mismatch,
         Consumer<@Nullable ConnectionFailureReason> then) {
-      inbox.verifyPeer(
-          peer,
+      peers.inbox.verifyPeer(
+          peer(),
           theirs,
           dialed,
           mismatch,
-          EventLoops.get().current(),
           rejection -> {
             if (explainingMismatch && rejection != null) {
               link.onFailure(rejection);
@@ -331,11 +260,6 @@ final class PeerDialer {
               then.accept(rejection);
             }
           });
-    }
-
-    @Override
-    public boolean isConnected() {
-      return link.isConnected();
     }
 
     @Override
@@ -351,43 +275,30 @@ final class PeerDialer {
 
     @Override
     public void establish() {
-      established = true;
       establishedNanos = System.nanoTime();
-      cancelTimeout();
+      timeout.cancel(false);
       TlsFiles tls = config.tls();
       if (tls != null) {
-        tls.recordPeerCertificate(endpoint, call.getAttributes());
+        tls.recordPeerCertificate(endpoint, wire.attributes());
       }
-      stream.open(EventLoops.get().current());
       lease.onEstablished();
-      priorityCall = PriorityStream.open(lease.channel(), config.group(), stream, peer, inbox);
-      link.onEstablished(stream, Objects.requireNonNull(runId));
-      stream.request();
-    }
-
-    private void fail(PeerFrame.Malformed malformed) {
-      stats.malformed.increment();
-      log.warn("closing the connection to {}: received {}", peer, malformed.reason());
-      stream.close(Status.CANCELLED.withDescription(malformed.reason()));
+      priority = lease.newStream(StreamType.PRIORITY, config.group());
+      startPriorityStream(priority);
+      activate(link);
     }
 
     @Override
-    public void onClose(Status status, Metadata trailers) {
+    public void onClose(Status status) {
       try {
-        cancelTimeout();
-        ended = true;
-        stream.onEnded();
-        if (priorityCall != null) {
-          priorityCall.cancel("the main stream ended", null);
+        timeout.cancel(false);
+        if (priority != null) {
+          priority.close(Status.CANCELLED.withDescription("the main stream ended"));
         }
         lease.release();
-        if (peers.onStreamEnded(link, stream)) {
-          inbox.onDisconnect(peer);
-        }
-
+        end();
         // A peer can still reject this replica after it has sent its handshake.
         if (failure == null
-            && (!established || status.getCode() == Status.Code.FAILED_PRECONDITION)) {
+            && (!isEstablished() || status.getCode() == Status.Code.FAILED_PRECONDITION)) {
           failure = classifyFailure(status);
         }
         if (failure != null && !explainingMismatch) {
@@ -395,7 +306,7 @@ final class PeerDialer {
         }
       } finally {
         // Always schedule the next connection attempt.
-        long uptimeNanos = established ? System.nanoTime() - establishedNanos : 0;
+        long uptimeNanos = isEstablished() ? System.nanoTime() - establishedNanos : 0;
         onEnd(number, failure != null && failure.isPersistent(), uptimeNanos);
       }
     }
@@ -411,14 +322,6 @@ final class PeerDialer {
                 Kind.TLS, peer + " rejected this node: " + status.getDescription());
         default -> ConnectionFailureReason.of(endpoint, status, config.tls());
       };
-    }
-
-    private void cancelTimeout() {
-      ScheduledFuture<?> pending = timeout;
-      if (pending != null) {
-        pending.cancel(false);
-        timeout = null;
-      }
     }
   }
 }

@@ -7,47 +7,26 @@ import io.quorate.api.NodeId;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
-import io.quorate.grpc.codec.PeerFrame;
 import io.quorate.grpc.proto.PeerHello;
 import io.quorate.node.config.Endpoint;
 import java.util.SortedMap;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Builds and validates the handshake messages that replicas exchange. */
 final class PeerHandshaker {
   private PeerHandshaker() {}
 
-  /**
-   * Builds a handshake that omits the replica's state. It is sent to an incompatible peer so that
-   * the peer can report the mismatch too.
-   */
-  static PeerFrame.Hello createHello(PeerConfig config) {
-    return createHello(config, new byte[0]);
-  }
-
-  static PeerFrame.Hello createHello(PeerConfig config, byte[] replicaState) {
-    PeerHello.Builder hello =
-        PeerHello.newBuilder()
-            .setProtocolVersion(GrpcMethodDescriptors.PROTOCOL_VERSION)
-            .setGroup(config.group().value())
-            .setNode(config.self().value())
-            .setIncarnationHigh(config.runId().getMostSignificantBits())
-            .setIncarnationLow(config.runId().getLeastSignificantBits())
-            .setConfigurationHash(config.configurationHash())
-            .setBackendGeneration(config.generation())
-            .setReplicaState(ByteString.copyFrom(replicaState));
-    return new PeerFrame.Hello(hello.build());
-  }
-
-  /** Extracts the replica state that a peer reported in its handshake. */
-  static byte[] replicaState(PeerHello theirs) {
-    return theirs.getReplicaState().toByteArray();
-  }
-
-  /** Returns the random id of the process that sent the handshake. */
-  static UUID runId(PeerHello theirs) {
-    return new UUID(theirs.getIncarnationHigh(), theirs.getIncarnationLow());
+  static PeerHello createHello(PeerConfig config, byte[] replicaState) {
+    return PeerHello.newBuilder()
+        .setProtocolVersion(GrpcMethodDescriptors.PROTOCOL_VERSION)
+        .setGroup(config.group().value())
+        .setNode(config.self().value())
+        .setIncarnationHigh(config.runId().getMostSignificantBits())
+        .setIncarnationLow(config.runId().getLeastSignificantBits())
+        .setConfigurationHash(config.configurationHash())
+        .setBackendGeneration(config.generation())
+        .setReplicaState(ByteString.copyFrom(replicaState))
+        .build();
   }
 
   /** Returns the sender's name, or null if it is invalid or is this replica's own name. */

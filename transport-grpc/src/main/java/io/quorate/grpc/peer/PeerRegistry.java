@@ -17,14 +17,14 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** The current set of peers, with the link and dialer for each. */
+/** The current set of peers, with the link and dialer for each, and what those share. */
 final class PeerRegistry {
   private static final Logger log = ReplicaLogger.of(PeerRegistry.class);
 
-  private final PeerConfig config;
-  private final ChannelPool channels;
-  private final InboundMessageHandler inbox;
-  private final TransportStats stats;
+  final PeerConfig config;
+  final ChannelPool channels;
+  final InboundMessageHandler inbox;
+  final TransportStats stats;
   private final SortedMap<NodeId, PeerLink> links = new ConcurrentSkipListMap<>();
   private final Map<NodeId, PeerDialer> dialers = new TreeMap<>(); // guarded by this
   private volatile SortedMap<NodeId, Endpoint> addresses;
@@ -50,7 +50,7 @@ final class PeerRegistry {
     if (closed || node.equals(config.self())) {
       return;
     }
-    PeerDialer dialer = new PeerDialer(config, admit(node), endpoint, inbox, stats, this, channels);
+    PeerDialer dialer = new PeerDialer(this, admit(node), endpoint);
     PeerDialer before = dialers.put(node, dialer);
     if (before != null) {
       before.close();

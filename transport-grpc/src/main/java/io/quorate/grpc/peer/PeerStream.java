@@ -2,18 +2,15 @@
 
 package io.quorate.grpc.peer;
 
-import io.grpc.Metadata;
-import io.grpc.Status;
 import io.quorate.core.port.MessageCodec.WireMessage;
-import io.quorate.grpc.MessageStream;
-import io.quorate.grpc.SerializingStreamWriter;
-import io.quorate.grpc.codec.PeerFrame;
-import io.quorate.grpc.mux.ProcessMonitor;
+import io.quorate.grpc.TransportLimits;
+import io.quorate.grpc.codec.FrameCodec;
+import io.quorate.grpc.codec.MessageStream;
+import io.quorate.grpc.codec.StreamWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -29,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * stream is congested, they use a separate stream and wait only for data that is already in the
  * socket buffer.
  */
-final class PeerStream {
-  /** The number of bytes that gRPC may buffer before the stream is no longer ready. */
-  static final int READY_BELOW_BYTES = 256 << 10;
+final class PeerStream extends StreamWriter {
+  /** The size up to which messages are batched into one frame. */
+  private static final int FRAME_BYTES_MAX = 1 << 20;
 
   /**
    * The backlog of regular messages, in bytes, above which the stream is considered congested and
@@ -42,56 +39,31 @@ final class PeerStream {
   /** The queue limit for priority messages, which are small and quickly become stale. */
   private static final long PRIORITY_BYTES_MAX = 4L << 20;
 
-  private final MessageStream<PeerFrame> wire;
-  private final PeerConfig.Limits limits;
+  private final TransportLimits limits;
   private final TransportStats stats;
   private final Queue<WireMessage> queue = new ConcurrentLinkedQueue<>();
   private final AtomicLong queuedBytes = new AtomicLong();
   private final Queue<WireMessage> priorityQueue = new ConcurrentLinkedQueue<>();
   private final AtomicLong priorityBytes = new AtomicLong();
-  private volatile @Nullable MessageStream<PeerFrame> priorityStream;
-  private final SerializingStreamWriter writer;
-  private volatile @Nullable ProcessMonitor monitor;
-  private volatile @Nullable Executor loop;
-  private volatile PeerFrame.@Nullable Hello hello;
-  private volatile @Nullable Status closeStatus;
-  private volatile boolean ended;
+  private volatile @Nullable MessageStream<?> priorityStream;
 
-  PeerStream(MessageStream<PeerFrame> wire, PeerConfig.Limits limits, TransportStats stats) {
-    this.wire = wire;
-    this.writer = new SerializingStreamWriter(wire, this::writePending);
+  PeerStream(TransportLimits limits, TransportStats stats) {
     this.limits = limits;
     this.stats = stats;
   }
 
-  /** Sends the handshake, ahead of all messages. */
-  void sendHandshake(PeerFrame.Hello frame) {
-    hello = frame;
-    drain();
-  }
-
-  /** Sets the connection's event loop. Called when the handshake completes. */
-  void open(Executor eventLoop) {
-    loop = eventLoop;
-  }
-
   /** Schedules the queued messages to be sent. */
   void flush() {
-    writer.schedule(loop);
-  }
-
-  /** Sets the source of the peer's process heartbeats. */
-  void setMonitor(ProcessMonitor monitor) {
-    this.monitor = monitor;
+    schedule();
   }
 
   boolean isMonitored() {
-    ProcessMonitor known = monitor;
-    return known != null && known.isResponsive();
+    MessageStream<?> stream = priorityStream;
+    return stream != null && stream.isMonitored();
   }
 
   /** Sets the stream for priority messages, or clears it if {@code stream} is null. */
-  void setPriorityStream(@Nullable MessageStream<PeerFrame> stream) {
+  void setPriorityStream(@Nullable MessageStream<?> stream) {
     priorityStream = stream;
     drain();
   }
@@ -111,9 +83,10 @@ final class PeerStream {
     }
     AtomicLong waiting = priority ? priorityBytes : queuedBytes;
     long before = waiting.getAndAdd(size);
+    boolean ended = hasEnded();
     if (ended
         || (before > 0
-            && before + size > (priority ? PRIORITY_BYTES_MAX : limits.queueBytesMax()))) {
+            && before + size > (priority ? PRIORITY_BYTES_MAX : limits.peerQueueBytesMax()))) {
       waiting.addAndGet(-size);
       (ended ? stats.droppedUnconnected : stats.droppedFull).increment();
       return;
@@ -125,72 +98,26 @@ final class PeerStream {
     return queuedBytes.get() + priorityBytes.get();
   }
 
-  /** Requests the next inbound frame. Must be called on the stream's event loop. */
-  void request() {
-    wire.request();
-  }
-
-  /** Closes the connection. Thread-safe. */
-  void close(Status status) {
-    if (closeStatus == null) {
-      closeStatus = status;
-    }
-    drain();
-  }
-
-  /** Drops the queued messages because the connection has ended. */
-  void onEnded() {
-    ended = true;
-    drain();
-  }
-
-  /** Sends queued messages while gRPC is ready. Thread-safe. */
-  void drain() {
-    writer.drain();
-  }
-
-  private void writePending() {
-    try {
-      writeFrames();
-    } catch (IllegalStateException e) {
-      // If the connection ends during a write, the event loop cancels the call and gRPC throws.
-      if (!ended) {
-        throw e;
-      }
-    }
-  }
-
-  private void writeFrames() {
-    if (writer.isClosed() || ended) {
-      drop();
+  @Override
+  protected void writeQueued(MessageStream<?> wire, boolean closing) {
+    if (closing) {
       return;
     }
-    PeerFrame.Hello handshake = hello;
-    if (handshake != null) {
-      hello = null;
-      wire.write(handshake);
-    }
-    Status status = closeStatus;
-    if (status != null) {
-      writer.close(status, new Metadata());
-      drop();
-      return;
-    }
-    MessageStream<PeerFrame> stream = priorityStream;
+    MessageStream<?> stream = priorityStream;
     while (stream != null
         && !priorityQueue.isEmpty()
         && (!wire.isReady() || queuedBytes.get() > CONGESTION_BYTES)
         && stream.isReady()) {
       List<WireMessage> messages = new ArrayList<>();
-      recordSent(messages, take(priorityQueue, priorityBytes, limits.frameBytesMax(), messages));
-      stream.write(new PeerFrame.Messages(messages));
+      recordSent(messages, take(priorityQueue, priorityBytes, FRAME_BYTES_MAX, messages));
+      stream.write(FrameCodec.encodeMessages(messages));
     }
     while (wire.isReady()) {
       List<WireMessage> messages = nextFrame();
       if (messages.isEmpty()) {
         return;
       }
-      wire.write(new PeerFrame.Messages(messages));
+      wire.write(FrameCodec.encodeMessages(messages));
     }
   }
 
@@ -200,8 +127,8 @@ final class PeerStream {
    */
   private List<WireMessage> nextFrame() {
     List<WireMessage> messages = new ArrayList<>();
-    long bytes = take(priorityQueue, priorityBytes, limits.frameBytesMax(), messages);
-    long bytesLeft = messages.isEmpty() ? limits.frameBytesMax() : CONGESTION_BYTES - bytes;
+    long bytes = take(priorityQueue, priorityBytes, FRAME_BYTES_MAX, messages);
+    long bytesLeft = messages.isEmpty() ? FRAME_BYTES_MAX : CONGESTION_BYTES - bytes;
     bytes += take(queue, queuedBytes, bytesLeft, messages);
     recordSent(messages, bytes);
     return messages;
@@ -235,7 +162,8 @@ final class PeerStream {
     }
   }
 
-  private void drop() {
+  @Override
+  protected void discardQueued() {
     drop(priorityQueue, priorityBytes);
     drop(queue, queuedBytes);
   }

@@ -89,7 +89,7 @@ public final class PlainCall<Q extends MessageLite, R extends MessageLite>
     expectedId = headers.get(GROUP_ID);
     this.method = method;
     this.call = call;
-    caller = group.callers().apply(call, headers);
+    caller = group.callers().apply(call.getAttributes(), headers);
     unary = method.descriptor().getType().serverSendsOneMessage();
     memory =
         !unary

@@ -2,8 +2,8 @@
 
 package io.quorate.grpc.plain;
 
+import io.grpc.Attributes;
 import io.grpc.Metadata;
-import io.grpc.ServerCall;
 import io.quorate.api.GroupId;
 import io.quorate.core.client.ProxyClient;
 import io.quorate.core.group.GroupHistory;
@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 public record PlainGroup(
     GroupId name,
     ProxyClient proxy,
-    BiFunction<ServerCall<?, ?>, Metadata, CallerIdentity> callers,
+    BiFunction<Attributes, Metadata, CallerIdentity> callers,
     BooleanSupplier open,
     Supplier<GroupHistory> history,
     ByteBudget commands,

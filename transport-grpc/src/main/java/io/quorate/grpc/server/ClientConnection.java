@@ -3,15 +3,12 @@
 package io.quorate.grpc.server;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.client.ClientHistoryCheck;
 import io.quorate.core.client.ClientHistoryCheck.Need;
 import io.quorate.core.group.ChangeRequest;
-import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.outbox.Settlement;
@@ -26,29 +23,25 @@ import io.quorate.core.session.Nonce;
 import io.quorate.core.session.SessionOwner;
 import io.quorate.core.session.SessionSlots;
 import io.quorate.grpc.EventLoops;
-import io.quorate.grpc.MessageStream;
 import io.quorate.grpc.access.AccessLevel;
 import io.quorate.grpc.access.CallerIdentity;
-import io.quorate.grpc.codec.CallFrame;
+import io.quorate.grpc.codec.Frame;
+import io.quorate.grpc.codec.FrameListener;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.codec.MessageLimit;
+import io.quorate.grpc.codec.MessageStream;
 import io.quorate.grpc.codec.RecordBatch;
 import io.quorate.grpc.codec.RecordSender;
-import io.quorate.grpc.codec.RefusalCodec;
 import io.quorate.grpc.codec.StatusReportCodec;
 import io.quorate.grpc.proto.ClientHello;
 import io.quorate.grpc.proto.ServerHello;
-import io.quorate.node.config.Endpoint;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,10 +54,8 @@ import org.slf4j.LoggerFactory;
  * <p>Back-pressure bounds memory use: no further frame is requested while too many calls are
  * pending or too many responses are queued. See {@link ConnectionMemory}.
  */
-final class ClientConnection extends ServerCall.Listener<CallFrame>
-    implements ReplySink, SessionOwner.Source {
+final class ClientConnection extends FrameListener implements ReplySink, SessionOwner.Source {
   private static final Logger log = LoggerFactory.getLogger(ClientConnection.class);
-  private static final int READY_BELOW_BYTES = 256 << 10;
 
   private static final Refusal NO_REQUEST_MEMORY =
       Refusal.of(
@@ -95,14 +86,10 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
           Gateway.Subject.SWITCH);
 
   private final ServerConfig config;
-  private final SortedMap<NodeId, Endpoint> members;
+  private final ClientService service;
   private final ReplicaDoor handler;
-  private final Supplier<GroupHistory> history;
   private final CallerIdentity caller;
-  private final BackendSwitchAccessPolicy switchAccess;
-  private final Consumer<ClientConnection> onEnd;
-  private final ServerCall<CallFrame, CallFrame> call;
-  private final int resultBytesMax;
+  private final MessageStream<Frame> wire;
   private final RecordSender sender;
   private final AtomicInteger pendingCalls = new AtomicInteger();
   private final ConnectionMemory memory;
@@ -110,6 +97,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
   private final ReplySink watchSink = new WatchReplySink();
   private volatile boolean draining;
   private volatile SessionOwner sessionOwner = SessionOwner.named(List.of());
+  private volatile int resultBytesMax;
   private boolean handshakeDone;
   private boolean fromReplica;
 
@@ -120,45 +108,38 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
   private final ClientHistoryCheck historyCheck;
 
   ClientConnection(
-      ServerConfig config,
-      SortedMap<NodeId, Endpoint> members,
+      ClientService service,
       ReplicaDoor handler,
-      Supplier<GroupHistory> history,
       CallerIdentity caller,
-      BackendSwitchAccessPolicy switchAccess,
-      ClientMemory groupMemory,
-      ServerCall<CallFrame, CallFrame> call,
-      int resultBytesMax,
-      Consumer<ClientConnection> onEnd) {
-    this.config = config;
-    this.members = members;
+      MessageStream<Frame> wire) {
+    this.service = service;
+    this.config = service.config;
     this.handler = handler;
-    this.history = history;
-    this.historyCheck = new ClientHistoryCheck(config.self(), handler);
     this.caller = caller;
-    this.switchAccess = switchAccess;
-    this.call = call;
-    this.resultBytesMax = resultBytesMax;
-    this.onEnd = onEnd;
-    ServerConfig.Limits limits = config.limits();
-    memory = new ConnectionMemory(groupMemory, limits.repliesBytesMax());
-    sender =
-        new RecordSender(
-            new MessageStream.Accepted<>(call),
-            limits.frameBytes(),
-            Long.MAX_VALUE,
-            this::onBuffered);
+    this.wire = wire;
+    historyCheck = new ClientHistoryCheck(config.self(), handler);
+    memory = new ConnectionMemory(service.memory());
+    sender = new RecordSender(Long.MAX_VALUE, this::onBuffered);
   }
 
   void start() {
-    call.setOnReadyThreshold(READY_BELOW_BYTES);
-    call.sendHeaders(MessageLimit.headers(config.limits().messageBytesMax()));
-    call.request(1);
+    wire.start(this);
+    sender.attach(wire);
+  }
+
+  @Override
+  public void onOpen(int remoteMessageBytesMax) {
+    resultBytesMax = MessageLimit.payloadBytesMax(remoteMessageBytesMax);
+  }
+
+  /** Returns the status from which a client learns that the replica has ended its stream. */
+  static Status rejection(String reason) {
+    return Status.ABORTED.withDescription(reason);
   }
 
   /** Sends the queued responses and closes the stream. */
   void close() {
-    rejectStream(Refusal.of(RefusalCode.CLOSED, "node " + config.self() + " is closing"));
+    sender.close(rejection("node " + config.self() + " is closing"));
   }
 
   /** Rejects new calls and closes the stream once the pending ones have completed. */
@@ -169,10 +150,6 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
     }
   }
 
-  private void rejectStream(Refusal refusal) {
-    sender.close(RefusalCodec.toStatus(refusal).getStatus(), RefusalCodec.toTrailers(refusal));
-  }
-
   @Override
   public void onReady() {
     sender.drain();
@@ -180,27 +157,22 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
   }
 
   @Override
-  public void onMessage(CallFrame frame) {
-    switch (frame) {
-      case CallFrame.Hello hello -> onHello(hello);
-      case CallFrame.Batch traffic -> {
-        if (!handshakeDone) {
-          fail("calls before the handshake");
-          return;
-        }
-        handleCalls(traffic.records());
-        paused.set(true);
-        resumeReading();
-      }
-      case CallFrame.Malformed malformed -> fail(malformed.reason());
-    }
+  protected boolean isEstablished() {
+    return handshakeDone;
+  }
+
+  @Override
+  protected void onRecords(RecordBatch records) {
+    handleCalls(records);
+    paused.set(true);
+    resumeReading();
   }
 
   private void handleCalls(RecordBatch records) {
     // Count the frame as a pending call so that a graceful shutdown cannot close the stream while
     // the frame is being processed.
     pendingCalls.getAndIncrement();
-    GroupIdentity own = history.get().id();
+    GroupIdentity own = service.history().id();
     while (records.advance()) {
       if (records.type() == RecordBatch.RecordType.EXPECTED_GROUP) {
         historyCheck.expect(new GroupIdentity(records.first()), records.second());
@@ -236,7 +208,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
    */
   private void resumeReading() {
     if (paused.get() && tryResume()) {
-      call.request(1);
+      wire.request();
     }
   }
 
@@ -247,39 +219,28 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
         && paused.compareAndSet(true, false);
   }
 
-  private void fail(String received) {
+  @Override
+  protected void fail(String received) {
     log.warn("closing a client connection: received {}", received);
-    sender.close(Status.INVALID_ARGUMENT.withDescription("received " + received), new Metadata());
+    sender.close(Status.INVALID_ARGUMENT.withDescription("received " + received));
   }
 
-  private void onHello(CallFrame.Hello frame) {
-    if (handshakeDone) {
-      fail("a second handshake");
-      return;
-    }
-    ClientHello hello;
-    try {
-      hello = ClientHello.parseFrom(frame.message());
-    } catch (InvalidProtocolBufferException e) {
-      fail("a malformed handshake: " + e.getMessage());
-      return;
-    }
+  @Override
+  protected void onHello(byte[] message) throws InvalidProtocolBufferException {
+    ClientHello hello = ClientHello.parseFrom(message);
     // Reply even if the version or group does not match, so that the client can report both the
     // expected and the actual value.
     sender.sendHandshake(
-        new CallFrame.Hello(
-            ServerHello.newBuilder()
-                .setProtocolVersion(GrpcMethodDescriptors.PROTOCOL_VERSION)
-                .setGroup(config.group().value())
-                .setNode(config.self().value())
-                .addAllMembers(StatusReportCodec.encode(members))
-                .setGroupId(history.get().id().value())
-                .build()
-                .toByteArray()));
+        ServerHello.newBuilder()
+            .setProtocolVersion(GrpcMethodDescriptors.PROTOCOL_VERSION)
+            .setGroup(config.group().value())
+            .setNode(config.self().value())
+            .addAllMembers(StatusReportCodec.encode(service.members()))
+            .setGroupId(service.history().id().value())
+            .build());
     if (hello.getProtocolVersion() != GrpcMethodDescriptors.PROTOCOL_VERSION) {
-      rejectStream(
-          Refusal.of(
-              RefusalCode.UNSUPPORTED,
+      sender.close(
+          rejection(
               "the client uses protocol version %s, but node %s uses %s"
                   .formatted(
                       hello.getProtocolVersion(),
@@ -288,9 +249,8 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
       return;
     }
     if (!hello.getGroup().isEmpty() && !hello.getGroup().equals(config.group().value())) {
-      rejectStream(
-          Refusal.of(
-              RefusalCode.UNSUPPORTED,
+      sender.close(
+          rejection(
               "the client expects group \"%s\", but node %s belongs to group \"%s\""
                   .formatted(hello.getGroup(), config.self(), config.group())));
       return;
@@ -301,7 +261,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
       historyCheck.expect(new GroupIdentity(hello.getExpectedGroupId()), 0);
     }
     sender.open(EventLoops.get().current());
-    call.request(1);
+    wire.request();
   }
 
   private static Need needOf(RecordBatch record) {
@@ -323,7 +283,8 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
             && record.detail() == Gateway.Subject.EVENTS.number();
     boolean urgent = !command && !watch && record.type() != RecordBatch.RecordType.READ;
     AccessLevel needed = requiredAccess(record);
-    if (!caller.hasAccess(needed) && !(fromReplica && switchAccess.allows(caller, record))) {
+    if (!caller.hasAccess(needed)
+        && !(fromReplica && service.switchAccess.allows(caller, record))) {
       sender.sendRefusal(record.tag(), caller.refusal(needed));
     } else if (CallTag.clientTag(tag) != record.tag()) {
       sender.sendRefusal(record.tag(), TAG_TOO_LARGE);
@@ -542,24 +503,15 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
   }
 
   @Override
-  public void onHalfClose() {
-    sender.close(Status.OK, new Metadata());
+  public void onInputEnded() {
+    sender.close(Status.OK);
   }
 
   @Override
-  public void onCancel() {
-    end();
-  }
-
-  @Override
-  public void onComplete() {
-    end();
-  }
-
-  private void end() {
+  public void onClose(Status status) {
     sender.onStreamEnded(tag -> {});
     memory.close();
-    onEnd.accept(this);
+    service.onClosed(this);
   }
 
   /**

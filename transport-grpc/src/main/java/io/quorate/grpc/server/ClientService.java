@@ -2,19 +2,15 @@
 
 package io.quorate.grpc.server;
 
+import io.grpc.Attributes;
 import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.port.ReplicaDoor;
-import io.quorate.core.protocol.Refusal;
-import io.quorate.core.protocol.RefusalCode;
 import io.quorate.grpc.access.AccessLevel;
 import io.quorate.grpc.access.CallerIdentity;
-import io.quorate.grpc.codec.CallFrame;
-import io.quorate.grpc.codec.MessageLimit;
-import io.quorate.grpc.codec.RefusalCodec;
+import io.quorate.grpc.codec.Frame;
+import io.quorate.grpc.codec.MessageStream;
 import io.quorate.node.config.Endpoint;
 import java.util.Set;
 import java.util.SortedMap;
@@ -25,10 +21,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Accepts client streams while the replica is available. */
-final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
-  private final ServerConfig config;
-  private final BackendSwitchAccessPolicy switchAccess;
-  private final ClientMemory memory = ClientMemory.PROCESS.get().forGroup();
+final class ClientService {
+  final ServerConfig config;
+  final BackendSwitchAccessPolicy switchAccess = new BackendSwitchAccessPolicy();
+  private final ClientMemory memory;
   private final Set<ClientConnection> connections = ConcurrentHashMap.newKeySet();
   private volatile @Nullable ReplicaDoor handler;
   private volatile Supplier<SortedMap<NodeId, Endpoint>> members;
@@ -36,8 +32,8 @@ final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
   private volatile boolean closed;
   private volatile GroupHistory lastHistory = GroupHistory.UNKNOWN;
 
-  ClientService(ServerConfig config, BackendSwitchAccessPolicy switchAccess) {
-    this.switchAccess = switchAccess;
+  ClientService(ServerConfig config, ClientMemory memory) {
+    this.memory = memory;
     this.config = config;
     this.members = config::members;
   }
@@ -65,8 +61,8 @@ final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
     return announced;
   }
 
-  CallerIdentity identify(ServerCall<?, ?> call, Metadata headers) {
-    return new CallerIdentity(config.access(), config.group(), this::members, call, headers);
+  CallerIdentity identify(Attributes connection, Metadata headers) {
+    return new CallerIdentity(config.access(), config.group(), this::members, connection, headers);
   }
 
   ClientMemory memory() {
@@ -119,39 +115,28 @@ final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
     }
   }
 
-  @Override
-  public ServerCall.Listener<CallFrame> startCall(
-      ServerCall<CallFrame, CallFrame> call, Metadata headers) {
+  void onClosed(ClientConnection connection) {
+    connections.remove(connection);
+    onEnd();
+  }
+
+  void accept(MessageStream<Frame> stream, Metadata headers) {
     ReplicaDoor to = handler;
     if (closed || to == null) {
-      String state = closed ? " is closing" : " is starting";
-      RefusalCode code = closed ? RefusalCode.CLOSED : RefusalCode.NOT_READY;
-      return RefusalCodec.reject(call, Refusal.of(code, "node " + config.self() + state));
+      stream.close(
+          ClientConnection.rejection(
+              "node " + config.self() + (closed ? " is closing" : " is starting")));
+      return;
     }
-    CallerIdentity caller = identify(call, headers);
+    CallerIdentity caller = identify(stream.attributes(), headers);
     // The check marks the connection as authorized, which it must be before a large frame arrives.
     var _ = caller.hasAccess(AccessLevel.READ);
-    ClientConnection connection =
-        new ClientConnection(
-            config,
-            members(),
-            to,
-            this::history,
-            caller,
-            switchAccess,
-            memory,
-            call,
-            MessageLimit.payloadBytesMax(MessageLimit.read(headers)),
-            ended -> {
-              connections.remove(ended);
-              onEnd();
-            });
+    var connection = new ClientConnection(this, to, caller, stream);
     connections.add(connection);
     if (closed) {
       // Drain the connection here, because a concurrent shutdown may have missed it.
       connection.drain();
     }
     connection.start();
-    return connection;
   }
 }

@@ -21,6 +21,9 @@ final class ConnectionMemory {
   /** Slows a single client down before it reaches the default of {@code limits.in-flight}. */
   private static final long REQUEST_BYTES_MAX = 48L << 20;
 
+  /** The size of queued responses above which a connection stops reading. */
+  private static final long RESPONSE_BYTES_MAX = 16L << 20;
+
   /**
    * A connection pauses while its group could still admit this multiple of its pending calls.
    * Frames that other connections are already receiving then fit, and need not be sent again.
@@ -31,7 +34,6 @@ final class ConnectionMemory {
   private static final long WINDOW_BYTES = 8L << 20;
 
   private final ClientMemory group;
-  private final long responseBytesMax;
   private final ByteBudget requests;
   private final ByteBudget watches;
   private final ByteBudget responses;
@@ -41,9 +43,8 @@ final class ConnectionMemory {
   /** A moving average for commands. An update that is lost in a race does no harm. */
   private final AtomicInteger meanResultBytes = new AtomicInteger();
 
-  ConnectionMemory(ClientMemory group, long responseBytesMax) {
+  ConnectionMemory(ClientMemory group) {
     this.group = group;
-    this.responseBytesMax = responseBytesMax;
     requests = group.requests().newShare();
     watches = group.requests().newShare();
     responses = group.responses().newShare();
@@ -110,7 +111,7 @@ final class ConnectionMemory {
   /** Returns true if reads and watches should wait for earlier responses to be sent. */
   boolean isBackedUp() {
     long used = unsentBytes();
-    return used > 0 && (used > responseBytesMax / 2 || responses.available() <= 0);
+    return used > 0 && (used > RESPONSE_BYTES_MAX / 2 || responses.available() <= 0);
   }
 
   /**
@@ -151,7 +152,7 @@ final class ConnectionMemory {
             || (pending >= ByteBudget.UNIT_BYTES
                 && group.requests().available() <= PAUSE_MARGIN * pending);
     // Refusals are responses too, so they are no alternative if the client does not read.
-    boolean mustPause = unsent > responseBytesMax || (unsent > 0 && !hasReserve());
+    boolean mustPause = unsent > RESPONSE_BYTES_MAX || (unsent > 0 && !hasReserve());
     boolean pause = mustPause || (full && (wasPaused || unread.available() > 0));
     if (pause != wasPaused) {
       unread.add(pause ? WINDOW_BYTES : -WINDOW_BYTES);

@@ -3,8 +3,6 @@
 package io.quorate.grpc.server;
 
 import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.quorate.api.GroupId;
 import io.quorate.api.HostedGroup;
@@ -17,8 +15,9 @@ import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.ReloadingServerTlsContext;
 import io.quorate.grpc.access.AccessControl;
-import io.quorate.grpc.codec.CallFrame;
-import io.quorate.grpc.codec.GrpcMethodDescriptors;
+import io.quorate.grpc.codec.Frame;
+import io.quorate.grpc.codec.MessageStream;
+import io.quorate.grpc.codec.StreamType;
 import io.quorate.grpc.mux.ChannelPool;
 import io.quorate.grpc.peer.GrpcTransport;
 import io.quorate.grpc.plain.PlainGroup;
@@ -49,7 +48,6 @@ public final class GrpcServer implements AutoCloseable {
 
   private final ServerConfig config;
   private final ClientService clients;
-  private final BackendSwitchAccessPolicy switchAccess = new BackendSwitchAccessPolicy();
   private final ServiceRegistry services;
   private final SharedServerPort port;
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -61,12 +59,8 @@ public final class GrpcServer implements AutoCloseable {
   /** Like {@link #bind}, with a custom reload interval. */
   GrpcServer(ServerConfig config, Duration reloadInterval) {
     this.config = config;
-    clients = new ClientService(config, switchAccess);
-    services = new ServiceRegistry();
-    services.add(
-        ServerServiceDefinition.builder(GrpcMethodDescriptors.CLIENT_SERVICE)
-            .addMethod(GrpcMethodDescriptors.CALLS, this::startClientStream)
-            .build());
+    clients = new ClientService(config, ClientMemory.PROCESS.get().forGroup());
+    services = new ServiceRegistry(this::accept);
     services.add(new StatusService(config, clients, this::withNetworkStatus).withAccessCheck());
     services.add(new HealthService(clients, this::plainServices).bindService());
     port = SharedServerPort.open(config, services, reloadInterval);
@@ -117,7 +111,6 @@ public final class GrpcServer implements AutoCloseable {
   /** Passes new peer connections to a transport, which replaces any previous one. */
   public void servePeers(GrpcTransport to) {
     transport = to;
-    services.add(to.service());
     clients.setMemberSource(to::addresses);
   }
 
@@ -128,7 +121,7 @@ public final class GrpcServer implements AutoCloseable {
    *     members'
    */
   public void serveLaggingReplicas(SortedMap<NodeId, Endpoint> unlisted) {
-    switchAccess.onSwitch(unlisted);
+    clients.switchAccess.onSwitch(unlisted);
   }
 
   /** Starts accepting client connections. Call this only once. */
@@ -173,14 +166,20 @@ public final class GrpcServer implements AutoCloseable {
     return clients.drain();
   }
 
-  private ServerCall.Listener<CallFrame> startClientStream(
-      ServerCall<CallFrame, CallFrame> call, Metadata headers) {
-    ProxyClient proxy =
-        clients.handler() instanceof ProxyClient.Source source ? source.proxy() : null;
-    if (proxy != null) {
-      port.sizes().allowCommands(proxy.commandBytesMax());
+  private void accept(StreamType type, MessageStream<Frame> stream, Metadata headers) {
+    GrpcTransport peers = transport;
+    if (type == StreamType.CLIENT) {
+      ProxyClient proxy =
+          clients.handler() instanceof ProxyClient.Source source ? source.proxy() : null;
+      if (proxy != null) {
+        port.sizes().allowCommands(proxy.commandBytesMax());
+      }
+      clients.accept(stream, headers);
+    } else if (peers == null) {
+      stream.close(Status.UNAVAILABLE.withDescription("the replica is starting"));
+    } else {
+      peers.acceptor().accept(type, stream, headers);
     }
-    return clients.startCall(call, headers);
   }
 
   private PlainServices plainServices() {

@@ -82,7 +82,8 @@ public final class HostService {
         return;
       }
       if (each.listen().equals(listen)
-          && new CallerIdentity(each.access().get(), each.group(), each.members(), call, headers)
+          && new CallerIdentity(
+                  each.access().get(), each.group(), each.members(), call.getAttributes(), headers)
               .hasAccess(AccessLevel.READ)) {
         reply.addGroups(HostedGroupCodec.encode(each.status().get()));
       }

@@ -6,6 +6,7 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.TlsFiles;
+import io.quorate.grpc.TransportLimits;
 import io.quorate.grpc.access.AccessControl;
 import io.quorate.node.config.Endpoint;
 import java.util.Collections;
@@ -28,24 +29,10 @@ public record ServerConfig(
     SortedMap<NodeId, Endpoint> members,
     @Nullable TlsFiles tls,
     AccessControl access,
-    Limits limits) {
+    TransportLimits limits) {
 
   /** Makes an immutable copy of the members. */
   public ServerConfig {
     members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
-  }
-
-  /**
-   * The server's size and concurrency limits.
-   *
-   * @param messageBytesMax the maximum size of a frame from a peer or client
-   * @param callsMax the number of pending calls above which a connection stops reading
-   * @param repliesBytesMax the size of queued responses above which a connection stops reading
-   * @param frameBytes the frame size at which responses are sent without a flush
-   */
-  public record Limits(int messageBytesMax, int callsMax, long repliesBytesMax, int frameBytes) {
-
-    /** Defaults suitable for clients with many commands in flight. */
-    public static final Limits DEFAULT = new Limits(80 << 20, 1 << 17, 16L << 20, 64 << 10);
   }
 }

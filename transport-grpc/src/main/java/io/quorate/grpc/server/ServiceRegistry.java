@@ -4,6 +4,7 @@ package io.quorate.grpc.server;
 
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
+import io.quorate.grpc.mux.StreamAcceptor;
 import io.quorate.grpc.plain.PlainGroup;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,9 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The gRPC services of one group. Services may be added while the port is listening. */
 final class ServiceRegistry {
+  final StreamAcceptor.Handler streams;
   private final Map<String, ServerMethodDefinition<?, ?>> methods = new ConcurrentHashMap<>();
   private @Nullable Supplier<@Nullable PlainGroup> plainFactory; // Guarded by this.
   private @Nullable PlainGroup plain; // Guarded by this.
+
+  ServiceRegistry(StreamAcceptor.Handler streams) {
+    this.streams = streams;
+  }
 
   synchronized void servePlainCalls(Supplier<@Nullable PlainGroup> factory) {
     plainFactory = factory;

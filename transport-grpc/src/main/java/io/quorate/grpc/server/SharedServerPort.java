@@ -22,11 +22,14 @@ import io.quorate.grpc.InboundConnections;
 import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.ReloadingServerTlsContext;
 import io.quorate.grpc.TlsFiles;
+import io.quorate.grpc.codec.Frame;
 import io.quorate.grpc.codec.GroupHeader;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
+import io.quorate.grpc.codec.MessageStream;
 import io.quorate.grpc.codec.RefusalCodec;
+import io.quorate.grpc.codec.StreamType;
 import io.quorate.grpc.mux.ChannelPool;
-import io.quorate.grpc.mux.SharedStreamAcceptor;
+import io.quorate.grpc.mux.StreamAcceptor;
 import io.quorate.grpc.plain.PlainGroup;
 import io.quorate.grpc.plain.PlainServices;
 import io.quorate.grpc.proto.ReplicaGrpc;
@@ -70,7 +73,7 @@ final class SharedServerPort {
   private final RequestSizeLimiter sizes = new RequestSizeLimiter();
   private final Server server;
   private final GroupRouter router;
-  private final SharedStreamAcceptor sharedStreams;
+  private final StreamAcceptor sharedStreams;
   private final ChannelPool channels;
   private final ConcurrentSkipListMap<String, ServiceRegistry> groups;
   private final @Nullable PeriodicReloader reloader;
@@ -89,7 +92,7 @@ final class SharedServerPort {
     router =
         new GroupRouter(
             groups, name -> expected.includes(name) || HostService.lists(config.listen(), name));
-    sharedStreams = new SharedStreamAcceptor(router, messageBytesMax);
+    sharedStreams = new StreamAcceptor(router, router::accept, messageBytesMax);
     server = start(config, address);
     reloader = tls == null ? null : PeriodicReloader.start(tls::reload, tlsReloadInterval);
   }
@@ -304,6 +307,19 @@ final class SharedServerPort {
       return plain.getServices();
     }
 
+    private void accept(StreamType type, MessageStream<Frame> stream, Metadata headers) {
+      String name = GroupHeader.read(headers);
+      ServiceRegistry services =
+          everShared && name != null
+              ? groups.get(name)
+              : groups.values().stream().findFirst().orElse(null);
+      if (services == null) {
+        stream.close(unavailable(headers));
+      } else {
+        services.streams.accept(type, stream, headers);
+      }
+    }
+
     /** Plain calls have no handshake that would detect a wrong group, so this never guesses. */
     private PlainGroup plainGroup(Metadata headers) {
       String name = GroupHeader.read(headers);
@@ -344,9 +360,10 @@ final class SharedServerPort {
       }
       // The replica is starting or closing, so respond with UNAVAILABLE. gRPC's default,
       // UNIMPLEMENTED, would make the caller report a wrong address and back off for seconds.
-      if (groups.isEmpty() || name.equals(GrpcMethodDescriptors.EXCHANGE.getFullMethodName())) {
+      if (groups.isEmpty()) {
         return ServerMethodDefinition.create(
-            GrpcMethodDescriptors.EXCHANGE.toBuilder().setFullMethodName(name).build(),
+            GrpcMethodDescriptors.stream(
+                name, GrpcMethodDescriptors.BYTES, GrpcMethodDescriptors.BYTES),
             (call, headers) -> RefusalCodec.reject(call, unavailable(headers)));
       }
       return null;

@@ -57,7 +57,7 @@ final class StatusService extends ReplicaGrpc.ReplicaImplBase {
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     String method = call.getMethodDescriptor().getFullMethodName();
     if (method.equals(ReplicaGrpc.getStatusMethod().getFullMethodName())) {
-      CallerIdentity caller = clients.identify(call, headers);
+      CallerIdentity caller = clients.identify(call.getAttributes(), headers);
       if (!caller.hasAccess(AccessLevel.READ)) {
         return RefusalCodec.reject(call, caller.refusal(AccessLevel.READ));
       }

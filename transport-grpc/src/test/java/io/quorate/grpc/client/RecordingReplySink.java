@@ -2,6 +2,7 @@
 
 package io.quorate.grpc.client;
 
+import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.sim.contract.Await;
@@ -43,6 +44,12 @@ final class RecordingReplySink implements ReplySink {
 
   void await(int calls) {
     Await.until(calls + " responses have arrived", () -> flushed() >= calls);
+  }
+
+  /** Sends the calls, and waits for their responses. */
+  void await(Gateway gateway, int calls) {
+    gateway.flush();
+    await(calls);
   }
 
   synchronized int flushed() {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
-import io.grpc.MethodDescriptor.Marshaller;
 import io.quorate.core.port.MessageCodec.WireMessage;
 import io.quorate.grpc.proto.PeerHello;
 import java.io.ByteArrayInputStream;
@@ -17,22 +16,26 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that frames round-trip and that malformed input is rejected. */
 final class FrameMarshallingTest {
-  private final Marshaller<PeerFrame> peers = new PeerFrameMarshaller();
-  private final Marshaller<CallFrame> calls = new CallFrameMarshaller();
+  private static Frame parse(StreamType type, byte[] frame) {
+    return type.parse(new ByteArrayInputStream(frame));
+  }
 
-  private static <F> byte[] bytes(Marshaller<F> marshaller, F frame) throws IOException {
-    InputStream stream = marshaller.stream(frame);
+  private static byte[] bytes(Supplier<InputStream> encode) throws IOException {
+    InputStream stream = encode.get();
     assertThat(stream).isInstanceOf(KnownLength.class);
     int length = stream.available();
     ByteArrayOutputStream drained = new ByteArrayOutputStream();
     assertThat(((Drainable) stream).drainTo(drained)).isEqualTo(length);
     assertThat(drained.size()).isEqualTo(length);
     assertThat(stream.available()).isZero();
-    assertThat(marshaller.stream(frame).readAllBytes()).isEqualTo(drained.toByteArray());
+    assertThat(encode.get().readAllBytes()).isEqualTo(drained.toByteArray());
     return drained.toByteArray();
   }
 
@@ -56,10 +59,10 @@ final class FrameMarshallingTest {
       for (int i = random.nextInt(6); i >= 0; i--) {
         sent.add(message(random));
       }
-      byte[] frame = bytes(peers, new PeerFrame.Messages(sent));
-      PeerFrame parsed = peers.parse(new ByteArrayInputStream(frame));
-      assertThat(parsed).isInstanceOf(PeerFrame.Messages.class);
-      List<WireMessage> received = ((PeerFrame.Messages) parsed).messages();
+      byte[] frame = bytes(() -> FrameCodec.encodeMessages(sent));
+      Frame parsed = parse(StreamType.PEER, frame);
+      assertThat(parsed).isInstanceOf(Frame.Messages.class);
+      List<WireMessage> received = ((Frame.Messages) parsed).messages();
       assertThat(received).hasSameSizeAs(sent);
       for (int i = 0; i < sent.size(); i++) {
         assertThat(received.get(i).head()).isEqualTo(sent.get(i).head());
@@ -73,7 +76,7 @@ final class FrameMarshallingTest {
   void encodingDoesNotCopyAttachments() throws IOException {
     byte[] attachment = {1, 2, 3};
     WireMessage message = new WireMessage(new byte[] {9}, List.of(attachment));
-    InputStream stream = peers.stream(new PeerFrame.Messages(List.of(message)));
+    InputStream stream = FrameCodec.encodeMessages(List.of(message));
     List<byte[]> written = new ArrayList<>();
     ((Drainable) stream)
         .drainTo(
@@ -101,24 +104,24 @@ final class FrameMarshallingTest {
         List.of(
             new WireMessage(new byte[] {1, 2, 3}, List.of()),
             new WireMessage(new byte[20], List.of(attachment)));
-    byte[] frame = bytes(peers, new PeerFrame.Messages(sent));
+    byte[] frame = bytes(() -> FrameCodec.encodeMessages(sent));
     for (int at = 0; at < frame.length; at++) {
       byte[] damaged = frame.clone();
       damaged[at] ^= (byte) (1 << random.nextInt(8));
-      PeerFrame parsed = peers.parse(new ByteArrayInputStream(damaged));
+      Frame parsed = parse(StreamType.PEER, damaged);
       boolean checked = at == 0 || (at >= 4 && at < frame.length - attachment.length);
       if (checked) {
-        assertThat(parsed).as("bit flipped at %s", at).isInstanceOf(PeerFrame.Malformed.class);
+        assertThat(parsed).as("bit flipped at %s", at).isInstanceOf(Frame.Malformed.class);
       } else {
-        assertThat(parsed).as("bit flipped at %s", at).isInstanceOf(PeerFrame.Messages.class);
+        assertThat(parsed).as("bit flipped at %s", at).isInstanceOf(Frame.Messages.class);
       }
     }
     for (int length = 0; length < frame.length; length++) {
-      PeerFrame parsed = peers.parse(new ByteArrayInputStream(Arrays.copyOf(frame, length)));
-      assertThat(parsed).as("truncated at %s", length).isInstanceOf(PeerFrame.Malformed.class);
+      Frame parsed = parse(StreamType.PEER, Arrays.copyOf(frame, length));
+      assertThat(parsed).as("truncated at %s", length).isInstanceOf(Frame.Malformed.class);
     }
-    assertThat(peers.parse(new ByteArrayInputStream(Arrays.copyOf(frame, frame.length + 1))))
-        .isInstanceOf(PeerFrame.Malformed.class);
+    assertThat(parse(StreamType.PEER, Arrays.copyOf(frame, frame.length + 1)))
+        .isInstanceOf(Frame.Malformed.class);
   }
 
   @Test
@@ -130,24 +133,20 @@ final class FrameMarshallingTest {
       if (noise.length > 0) {
         noise[0] = (byte) (1 + random.nextInt(2));
       }
-      assertThat(peers.parse(new ByteArrayInputStream(noise)))
-          .isInstanceOf(PeerFrame.Malformed.class);
-      assertThat(calls.parse(new ByteArrayInputStream(noise)))
-          .isInstanceOf(CallFrame.Malformed.class);
+      assertThat(parse(StreamType.PEER, noise)).isInstanceOf(Frame.Malformed.class);
+      assertThat(parse(StreamType.CLIENT, noise)).isInstanceOf(Frame.Malformed.class);
     }
   }
 
-  @Test
-  void handshakesRoundTrip() throws IOException {
+  @ParameterizedTest
+  @EnumSource
+  void handshakesRoundTrip(StreamType type) throws IOException {
     PeerHello hello = PeerHello.newBuilder().setGroup("orders").setIncarnationLow(-3).build();
-    byte[] frame = bytes(peers, new PeerFrame.Hello(hello));
-    assertThat(peers.parse(new ByteArrayInputStream(frame))).isEqualTo(new PeerFrame.Hello(hello));
+    byte[] frame = bytes(() -> FrameCodec.encodeHello(hello));
+    assertThat(((Frame.Hello) parse(type, frame)).message()).isEqualTo(hello.toByteArray());
+
     frame[9] ^= 1;
-    assertThat(peers.parse(new ByteArrayInputStream(frame)))
-        .isInstanceOf(PeerFrame.Malformed.class);
-    byte[] client = bytes(calls, new CallFrame.Hello(new byte[] {4, 5}));
-    CallFrame parsed = calls.parse(new ByteArrayInputStream(client));
-    assertThat(((CallFrame.Hello) parsed).message()).containsExactly(4, 5);
+    assertThat(parse(type, frame)).isInstanceOf(Frame.Malformed.class);
   }
 
   @Test
@@ -158,9 +157,8 @@ final class FrameMarshallingTest {
       byte[] payload = new byte[i];
       sent.append(1 + i % 5, i % 7, -i, random.nextLong(), i, ~i, payload, i / 2, i - i / 2);
     }
-    byte[] frame = bytes(calls, new CallFrame.Batch(sent));
-    RecordBatch received =
-        ((CallFrame.Batch) calls.parse(new ByteArrayInputStream(frame))).records();
+    byte[] frame = bytes(() -> FrameCodec.encodeRecords(sent));
+    RecordBatch received = ((Frame.Records) parse(StreamType.CLIENT, frame)).records();
     sent.rewind();
     while (sent.advance()) {
       assertThat(received.advance()).isTrue();
@@ -176,9 +174,9 @@ final class FrameMarshallingTest {
     for (int at = 0; at < frame.length; at += 3) {
       byte[] damaged = frame.clone();
       damaged[at] ^= 64;
-      CallFrame parsed = calls.parse(new ByteArrayInputStream(damaged));
+      Frame parsed = parse(StreamType.CLIENT, damaged);
       if (at == 0 || at >= 4) {
-        assertThat(parsed).isInstanceOf(CallFrame.Malformed.class);
+        assertThat(parsed).isInstanceOf(Frame.Malformed.class);
       }
     }
   }
@@ -205,10 +203,10 @@ final class FrameMarshallingTest {
         List.of(
             new WireMessage(new byte[] {10, 11}, List.of(new byte[] {(byte) 0xee, (byte) 0xff})),
             new WireMessage(new byte[] {12}, List.of()));
-    assertThat(bytes(peers, new PeerFrame.Messages(expected))).isEqualTo(messages);
+    assertThat(bytes(() -> FrameCodec.encodeMessages(expected))).isEqualTo(messages);
     RecordBatch records = new RecordBatch(8);
     records.append(1, 2, 3, 4, 5, 6, new byte[] {7}, 0, 1);
-    assertThat(bytes(calls, new CallFrame.Batch(records)))
+    assertThat(bytes(() -> FrameCodec.encodeRecords(records)))
         .isEqualTo(
             java.util.HexFormat.of()
                 .parseHex(

@@ -37,7 +37,7 @@ final class RefusalCodecTest {
   @ParameterizedTest
   @EnumSource
   void roundTripsThroughStatus(RefusalCode code) {
-    Refusal refusal = new Refusal(code, NodeId.of("n2"), "why");
+    Refusal refusal = Refusal.of(code, "why");
     StatusRuntimeException status = RefusalCodec.toStatus(refusal);
     assertThat(status.getStatus().isOk()).isFalse();
     assertThat(RefusalCodec.fromTrailers(status.getStatus(), status.getTrailers()))
@@ -61,7 +61,6 @@ final class RefusalCodecTest {
   @Test
   void statusOfTheTransportIsNoRefusal() {
     assertThat(RefusalCodec.fromTrailers(Status.DEADLINE_EXCEEDED, new Metadata())).isNull();
-    assertThat(RefusalCodec.fromTrailers(Status.UNAVAILABLE, null)).isNull();
   }
 
   @Test

@@ -4,7 +4,6 @@ package io.quorate.grpc.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.metrics.RoleHistory;
@@ -12,8 +11,6 @@ import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.grpc.EchoRequestHandler;
-import io.quorate.grpc.proto.CoreStatus;
-import io.quorate.grpc.proto.StatusReply;
 import io.quorate.node.config.Endpoint;
 import java.util.List;
 import java.util.TreeMap;
@@ -54,25 +51,6 @@ final class StatusReportCodecTest {
                 new RoleHistory.Moment(6, new RoleChange(role, 2, null, "why"))));
     ReplicaReport back = StatusReportCodec.decode(StatusReportCodec.encode(report));
     assertThat(back).isEqualTo(report);
-  }
-
-  @Test
-  void unknownRoleDecodesAsRecovering() {
-    StatusReply reply = StatusReportCodec.encode(new EchoRequestHandler().report());
-    StatusReply later =
-        reply.toBuilder().setCore(reply.getCore().toBuilder().setRoleValue(77)).build();
-    assertThat(later.getCore().getRole()).isEqualTo(CoreStatus.Role.UNRECOGNIZED);
-    assertThat(StatusReportCodec.decode(later).protocol().role()).isEqualTo(Role.RECOVERING);
-  }
-
-  @Test
-  void reportOfEarlierReleaseHasNoDetails() throws InvalidProtocolBufferException {
-    StatusReply reply = StatusReportCodec.encode(new EchoRequestHandler().report());
-    byte[] earlier =
-        reply.toBuilder().setCore(reply.getCore().toBuilder().clearDetails()).build().toByteArray();
-    ReplicaReport report = StatusReportCodec.decode(StatusReply.parseFrom(earlier));
-    assertThat(report.protocol().details()).isEmpty();
-    assertThat(report.protocol().commitSlot()).isEqualTo(88);
   }
 
   @Test

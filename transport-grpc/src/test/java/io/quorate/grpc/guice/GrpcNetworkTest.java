@@ -8,15 +8,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.CommandKind;
-import io.quorate.core.port.MessageCodec;
-import io.quorate.core.port.MessageCodec.WireMessage;
 import io.quorate.core.port.SubmitRequest;
-import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.grpc.EchoRequestHandler;
+import io.quorate.grpc.TestConfig;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.network.GrpcNetwork;
 import io.quorate.grpc.network.GrpcSettings;
 import io.quorate.grpc.network.ListenSettings;
+import io.quorate.grpc.peer.TextMessage;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.Network.Introduction;
@@ -47,46 +46,18 @@ final class GrpcNetworkTest {
   private static final NodeId N2 = NodeId.of("n2");
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  private record TestMessage(byte[] head) implements ProtocolMessage {
-    @Override
-    public String name() {
-      return "word";
-    }
-  }
-
-  private static final MessageCodec CODEC =
-      new MessageCodec() {
-        @Override
-        public WireMessage encode(ProtocolMessage message) {
-          return new WireMessage(((TestMessage) message).head(), List.of());
-        }
-
-        @Override
-        public ProtocolMessage decode(WireMessage wire) {
-          return new TestMessage(wire.head());
-        }
-      };
-
   private final SortedMap<NodeId, Endpoint> members = new TreeMap<>();
   private final Network network = new GrpcNetwork(settings(null));
 
   private static GrpcSettings settings(TlsFiles tls) {
-    return new GrpcSettings(
-        1 << 20,
-        4 << 20,
-        Duration.ofMillis(5),
-        Duration.ofMillis(50),
-        tls,
-        null,
-        null,
-        ListenSettings.DEFAULT);
+    return new GrpcSettings(new TestConfig().limits(), tls, null, null, ListenSettings.DEFAULT);
   }
 
   private Network.Place place(NodeId node) {
-    return new Network.Place(ORDERS, node, members, "5eed", CODEC);
+    return new Network.Place(ORDERS, node, members, "5eed", new TextMessage.Codec());
   }
 
-  private void setUpTwoMembers() throws IOException {
+  GrpcNetworkTest() throws IOException {
     members.put(N1, new Endpoint("127.0.0.1", FreePorts.nextPort()));
     members.put(N2, new Endpoint("127.0.0.1", FreePorts.nextPort()));
   }
@@ -103,8 +74,7 @@ final class GrpcNetworkTest {
   }
 
   private void exchangePeerAndClientTraffic() throws IOException {
-    setUpTwoMembers();
-    CompletableFuture<byte[]> received = new CompletableFuture<>();
+    CompletableFuture<String> received = new CompletableFuture<>();
     CompletableFuture<byte[]> result = new CompletableFuture<>();
     EchoRequestHandler handler = new EchoRequestHandler();
     try (ReplicaEnd first = network.open(place(N1));
@@ -113,14 +83,14 @@ final class GrpcNetworkTest {
       first.transport().start((from, message) -> {});
       second
           .transport()
-          .start((from, message) -> received.complete(((TestMessage) message).head()));
+          .start((from, message) -> received.complete(((TextMessage) message).text()));
       Await.until(
           "a message arrives",
           () -> {
-            first.transport().send(N2, List.of(new TestMessage(new byte[] {1, 2})));
+            first.transport().send(N2, List.of(TextMessage.of("ping")));
             return received.isDone();
           });
-      assertThat(Await.value(received)).containsExactly(1, 2);
+      assertThat(Await.value(received)).isEqualTo("ping");
 
       Introduction introduction = Await.value(remote.introduction(TIMEOUT_NANOS));
       assertThat(introduction).isEqualTo(new Introduction(ORDERS, N1, members));
@@ -143,7 +113,6 @@ final class GrpcNetworkTest {
 
   @Test
   void rejectsReplicaOfDifferentGroup() throws IOException {
-    setUpTwoMembers();
     try (ReplicaEnd end = network.open(place(N1));
         RemoteReplica other = network.connect(GroupId.of("ledger"), members.get(N1));
         RemoteReplica any = network.connect(null, members.get(N1))) {
@@ -157,7 +126,6 @@ final class GrpcNetworkTest {
 
   @Test
   void unreachableReplicaFailsWithIoException() throws IOException {
-    setUpTwoMembers();
     try (RemoteReplica unreachable = network.connect(ORDERS, members.get(N1))) {
       assertThat(Await.failure(unreachable.introduction(TIMEOUT_NANOS)))
           .isInstanceOf(IOException.class)
@@ -168,7 +136,6 @@ final class GrpcNetworkTest {
 
   @Test
   void portInUseFailsStartup() throws IOException {
-    setUpTwoMembers();
     try (ReplicaEnd end = network.open(place(N1))) {
       assertThat(end.transport()).isNotNull();
       assertThatThrownBy(() -> network.open(place(N1)))
@@ -180,7 +147,6 @@ final class GrpcNetworkTest {
 
   @Test
   void invalidTlsFilesFailStartup() throws IOException {
-    setUpTwoMembers();
     Path none = Path.of("no-such.pem");
     Network tls = new GrpcNetwork(settings(new TlsFiles(none, none, none, true)));
     assertThatThrownBy(() -> tls.open(place(N1)))

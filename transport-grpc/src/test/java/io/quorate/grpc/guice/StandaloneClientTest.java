@@ -9,9 +9,8 @@ import com.google.inject.Guice;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
-import io.quorate.core.port.MessageCodec;
-import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.grpc.EchoRequestHandler;
+import io.quorate.grpc.peer.TextMessage;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.config.ConfigurationException;
@@ -23,7 +22,6 @@ import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
@@ -67,7 +65,7 @@ final class StandaloneClientTest {
             N1,
             new TreeMap<>(Map.of(N1, address)),
             "5eed",
-            new StubMessageCodec());
+            new TextMessage.Codec());
     try (Network.ReplicaEnd replica = network.open(place);
         QuorateClient client = QuorateClient.connect(group)) {
       replica.serve(new EchoRequestHandler().withGroupId(4));
@@ -84,18 +82,5 @@ final class StandaloneClientTest {
         .hasMessageContaining("quorate.members.n1")
         .hasMessageContaining("did you mean quorate.snapshot.keep?")
         .hasMessageContaining("quorate.backend is missing. Set it to one of paxos, raft, s3, vsr");
-  }
-
-  /** A stub codec for a replica without peers. */
-  private static final class StubMessageCodec implements MessageCodec {
-    @Override
-    public WireMessage encode(ProtocolMessage message) {
-      return new WireMessage(new byte[0], List.of());
-    }
-
-    @Override
-    public ProtocolMessage decode(WireMessage wire) {
-      throw new IllegalArgumentException("no message was sent");
-    }
   }
 }

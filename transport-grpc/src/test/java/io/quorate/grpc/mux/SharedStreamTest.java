@@ -4,21 +4,16 @@ package io.quorate.grpc.mux;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Attributes;
-import io.grpc.ClientCall;
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.api.GroupId;
-import io.quorate.core.protocol.Refusal;
-import io.quorate.core.protocol.RefusalCode;
-import io.quorate.grpc.MessageStream;
-import io.quorate.grpc.codec.CallFrame;
-import io.quorate.grpc.codec.GroupHeader;
-import io.quorate.grpc.codec.GrpcMethodDescriptors;
-import io.quorate.grpc.codec.MessageLimit;
-import io.quorate.grpc.codec.RefusalCodec;
+import io.quorate.grpc.FakeStream;
+import io.quorate.grpc.codec.Frame;
+import io.quorate.grpc.codec.FrameCodec;
+import io.quorate.grpc.codec.FrameStream;
+import io.quorate.grpc.codec.MessageStream;
+import io.quorate.grpc.codec.RecordBatch;
+import io.quorate.grpc.codec.StreamType;
 import java.io.ByteArrayInputStream;
-import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -41,97 +36,92 @@ final class SharedStreamTest {
   private final End client = new End();
   private final End server = new End();
 
-  private final class End implements MessageStream<InputStream> {
-    final SharedStream<CallFrame> shared =
-        new SharedStream<>(
-            GrpcMethodDescriptors.CALLS,
-            this,
-            this::accept,
-            Attributes.EMPTY,
-            MessageLimit.headers(MESSAGE_BYTES_MAX),
-            tasks::add);
-    int frames;
-    boolean failNextWrite;
-    int framesMax = Integer.MAX_VALUE;
+  private final class End extends FakeStream<List<Packet>> {
+    final SharedStream shared = new SharedStream(StreamType.CLIENT, this, tasks::add, this::accept);
 
-    @Override
-    public boolean isReady() {
-      return frames < framesMax;
+    End() {
+      shared.start(() -> {}, _ -> {});
     }
 
     @Override
-    public void write(InputStream frame) {
-      if (failNextWrite) {
-        failNextWrite = false;
-        throw new OutOfMemoryError("injected failure");
-      }
-      frames++;
-      List<Packet<CallFrame>> packets = parse(frame);
-      tasks.add(() -> (this == client ? server : client).shared.onFrame(packets));
+    public void write(FrameStream frame) {
+      super.write(frame);
+      List<Packet> packets = parse(written.getLast());
+      tasks.add(() -> (this == client ? server : client).shared.onMessage(packets));
     }
 
-    @Override
-    public void request() {}
+    void blockAfter(int frames) {
+      framesMax = written.size() + frames;
+    }
 
-    @Override
-    public void close(Status status, Metadata trailers) {}
-
-    private void accept(VirtualStream<CallFrame> stream, String name) {
+    private void accept(VirtualStream stream, String name) {
       Group group = new Group(name, stream);
       accepted.put(name, group);
-      stream.listen(group);
-      stream.request(name.equals("stuck") ? 0 : Integer.MAX_VALUE);
+      stream.start(group);
     }
   }
 
-  private final class Group extends ClientCall.Listener<CallFrame> {
+  private final class Group implements MessageStream.Listener<Frame> {
     final String name;
-    final VirtualStream<CallFrame> stream;
-    final Queue<CallFrame> unsent = new ArrayDeque<>();
+    final VirtualStream stream;
+    final Queue<Integer> unsent = new ArrayDeque<>();
     final List<Integer> receivedSizes = new ArrayList<>();
     final List<Status.Code> ends = new ArrayList<>();
-    @Nullable Refusal refusal;
+    @Nullable String endReason;
+    boolean stuck;
 
-    Group(String name, VirtualStream<CallFrame> stream) {
+    Group(String name, VirtualStream stream) {
       this.name = name;
       this.stream = stream;
+      stuck = name.equals("stuck");
     }
 
     void send(int count, int bytes) {
-      unsent.addAll(Collections.nCopies(count, new CallFrame.Hello(new byte[bytes])));
+      unsent.addAll(Collections.nCopies(count, bytes));
       onReady();
     }
 
     @Override
     public void onReady() {
       while (!unsent.isEmpty() && stream.isReady()) {
-        stream.sendMessage(unsent.remove());
+        stream.write(frameOf(unsent.remove()));
       }
     }
 
     @Override
-    public void onMessage(CallFrame frame) {
+    public void onMessage(Frame frame) {
       if (name.equals("throwing")) {
         throw new IllegalStateException("injected failure");
       }
       deliveries.add(name);
-      receivedSizes.add(((CallFrame.Hello) frame).message().length);
+      RecordBatch records = ((Frame.Records) frame).records();
+      records.advance();
+      receivedSizes.add(records.payloadBytes());
+      if (!stuck) {
+        stream.request();
+      }
     }
 
     @Override
-    public void onClose(Status status, Metadata trailers) {
+    public void onClose(Status status) {
       ends.add(status.getCode());
-      refusal = RefusalCodec.fromTrailers(status, trailers);
+      endReason = status.getDescription();
     }
   }
 
-  private static List<Packet<CallFrame>> parse(InputStream frame) {
-    return PacketCodec.serverMethod(GrpcMethodDescriptors.CALLS).parseRequest(frame);
+  private static FrameStream frameOf(int bytes) {
+    var records = new RecordBatch(bytes);
+    records.append(1, 0, 0, 0, 0, 0, new byte[bytes], 0, bytes);
+    return FrameCodec.encodeRecords(records);
+  }
+
+  private static List<Packet> parse(byte[] frame) {
+    return PacketCodec.parse(StreamType.CLIENT, new ByteArrayInputStream(frame));
   }
 
   private Group open(String name) {
-    Group group = new Group(name, new VirtualStream<>(client.shared, accepted.size() + 1L));
-    group.stream.start(group, GroupHeader.of(GroupId.of(name)));
+    Group group = new Group(name, client.shared.newStream(GroupId.of(name)));
+    group.stream.start(group);
     runTasks();
     return group;
   }
@@ -146,7 +136,11 @@ final class SharedStreamTest {
   void noMessageFollowsALostFrame() {
     Group group = open("orders");
     group.send(1, 10);
-    client.failNextWrite = true;
+    client.beforeWrite =
+        () -> {
+          client.beforeWrite = () -> {};
+          throw new OutOfMemoryError("injected failure");
+        };
     group.send(1, 10_000);
     runTasks();
     assertThat(deliveries).isEmpty();
@@ -156,11 +150,11 @@ final class SharedStreamTest {
   @Test
   void oneFrameCarriesManyGroups() {
     List<Group> groups = IntStream.range(0, 100).mapToObj(i -> open("g" + i)).toList();
-    client.frames = 0;
+    client.written.clear();
     groups.forEach(group -> group.send(1, 256));
     runTasks();
     assertThat(deliveries).hasSize(100).doesNotHaveDuplicates();
-    assertThat(client.frames).isEqualTo(1);
+    assertThat(client.written).hasSize(1);
   }
 
   @Test
@@ -170,11 +164,10 @@ final class SharedStreamTest {
     List<Integer> sizes =
         random.ints(300, 0, 16).mapToObj(bits -> random.nextInt(1 << bits)).toList();
     sizes.forEach(bytes -> group.send(1, bytes));
-    Refusal refusal = Refusal.of(RefusalCode.CLOSED, "closing");
-    group.stream.end(RefusalCodec.toStatus(refusal).getStatus(), RefusalCodec.toTrailers(refusal));
+    group.stream.close(Status.ABORTED.withDescription("closing"));
     runTasks();
     assertThat(accepted.get("orders").receivedSizes).isEqualTo(sizes);
-    assertThat(accepted.get("orders").refusal).isEqualTo(refusal);
+    assertThat(accepted.get("orders").endReason).isEqualTo("closing");
   }
 
   @Test
@@ -183,10 +176,12 @@ final class SharedStreamTest {
     stuck.send(10, 1 << 20);
     open("orders").send(10, 1 << 20);
     runTasks();
-    assertThat(deliveries).hasSize(10).containsOnly("orders");
-    assertThat(stuck.unsent).hasSize(6);
+    assertThat(deliveries).filteredOn("stuck"::equals).as("starting requests one").hasSize(1);
+    assertThat(deliveries).hasSize(11);
+    assertThat(stuck.unsent).hasSize(5);
 
-    accepted.get("stuck").stream.request(10);
+    accepted.get("stuck").stuck = false;
+    accepted.get("stuck").stream.request();
     runTasks();
     assertThat(deliveries).hasSize(20);
     assertThat(stuck.ends).isEmpty();
@@ -196,7 +191,7 @@ final class SharedStreamTest {
   void groupsTakeTurnsOnACongestedStream() {
     Group flooding = open("flooding");
     Group orders = open("orders");
-    client.framesMax = client.frames;
+    client.blockAfter(0);
     flooding.send(50, 64 << 10);
     orders.send(2, 64 << 10);
     sendFrames(4);
@@ -207,7 +202,7 @@ final class SharedStreamTest {
   void smallMessagesGoFirstButDoNotStarveLargeOnes() {
     List<Group> flooding = IntStream.range(0, 10).mapToObj(i -> open("flooding" + i)).toList();
     Group orders = open("orders");
-    client.framesMax = client.frames;
+    client.blockAfter(0);
     flooding.forEach(group -> group.send(100, 64 << 10));
     sendFrames(30);
     for (int i = 0; i < 20; i++) {
@@ -225,7 +220,7 @@ final class SharedStreamTest {
 
   private void sendFrames(int count) {
     for (int i = 0; i < count; i++) {
-      client.framesMax = client.frames + 1;
+      client.blockAfter(1);
       client.shared.onReady();
       runTasks();
     }
@@ -238,8 +233,8 @@ final class SharedStreamTest {
     Group throwing = open("throwing");
     Group ignoringWindow = open("stuck");
     oversized.send(1, MESSAGE_BYTES_MAX);
-    for (int i = 0; i < 5; i++) {
-      ignoringWindow.stream.sendMessage(new CallFrame.Hello(new byte[1 << 20]));
+    for (int i = 0; i < 6; i++) {
+      ignoringWindow.stream.write(frameOf(1 << 20));
     }
     throwing.send(1, 1);
     orders.send(1, 1);
@@ -248,7 +243,7 @@ final class SharedStreamTest {
     assertThat(ignoringWindow.ends).containsExactly(Status.Code.RESOURCE_EXHAUSTED);
     assertThat(throwing.ends).containsExactly(Status.Code.INTERNAL);
     assertThat(orders.ends).isEmpty();
-    assertThat(deliveries).containsExactly("orders");
+    assertThat(deliveries).containsExactly("stuck", "orders");
   }
 
   @Test
@@ -256,7 +251,7 @@ final class SharedStreamTest {
     Group stuck = open("stuck");
     stuck.send(10, 1 << 20);
     client.framesMax = 0;
-    stuck.stream.end(Status.UNAVAILABLE, new Metadata());
+    stuck.stream.close(Status.UNAVAILABLE);
     runTasks();
     assertThat(accepted.get("stuck").ends).containsExactly(Status.Code.UNAVAILABLE);
   }
@@ -265,7 +260,7 @@ final class SharedStreamTest {
   void closeEndsEarlierAndLaterStreamsOnce() {
     Group orders = open("orders");
     client.shared.close(Status.UNAVAILABLE);
-    orders.stream.end(Status.CANCELLED, new Metadata());
+    orders.stream.close(Status.CANCELLED);
     assertThat(open("late").ends).containsExactly(Status.Code.UNAVAILABLE);
     assertThat(orders.ends).containsExactly(Status.Code.UNAVAILABLE);
   }
@@ -275,9 +270,7 @@ final class SharedStreamTest {
     for (int bit = 0; bit < 8 * PacketCodec.HEADER_BYTES; bit++) {
       byte[] header = PacketCodec.header(PacketCodec.ACCEPT, 7, 0);
       header[bit / 8] ^= (byte) (1 << (bit % 8));
-      assertThat(parse(new ByteArrayInputStream(header)))
-          .singleElement()
-          .isInstanceOf(Packet.Malformed.class);
+      assertThat(parse(header)).singleElement().isInstanceOf(Packet.Malformed.class);
     }
   }
 }

@@ -2,16 +2,14 @@
 
 package io.quorate.grpc.peer;
 
-import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.ProtocolMessage;
-import io.quorate.grpc.Fixtures;
 import io.quorate.grpc.ListenAddress;
+import io.quorate.grpc.TestConfig;
 import io.quorate.grpc.mux.ChannelPool;
 import io.quorate.grpc.server.GrpcServer;
-import io.quorate.grpc.server.ServerConfig;
 import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.FreePorts;
 import io.quorate.sim.contract.TransportContract;
@@ -21,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.UUID;
 
 /** Runs the transport contract tests over real sockets. */
 final class GrpcTransportContractTest extends TransportContract {
@@ -32,7 +29,6 @@ final class GrpcTransportContractTest extends TransportContract {
   }
 
   private static final class LoopbackNetwork implements TransportHarness {
-    private static final GroupId GROUP = GroupId.of("contract");
 
     private final SortedMap<NodeId, Endpoint> members = new TreeMap<>();
     private final List<Transport> opened = new ArrayList<>();
@@ -45,28 +41,11 @@ final class GrpcTransportContractTest extends TransportContract {
 
     @Override
     public Transport open(NodeId self, MessageCodec codec) {
-      GrpcServer server =
-          GrpcServer.bind(
-              Fixtures.serverConfig(
-                  GROUP,
-                  self,
-                  ListenAddress.of(members.get(self)),
-                  members,
-                  null,
-                  ServerConfig.Limits.DEFAULT));
-      GrpcTransport transport =
-          new GrpcTransport(
-              Fixtures.peerConfig(
-                  GROUP,
-                  self,
-                  UUID.randomUUID(),
-                  "5eed",
-                  members,
-                  null,
-                  TransportTestCluster.QUICK),
-              codec,
-              new ChannelPool(),
-              new TransportStats());
+      var config = new TestConfig().with(c -> c.self = self, c -> c.members = members);
+      config.listen = ListenAddress.of(members.get(self));
+      GrpcServer server = GrpcServer.bind(config.server());
+      var transport =
+          new GrpcTransport(config.peer(), codec, new ChannelPool(), new TransportStats());
       server.servePeers(transport);
       Transport both = new TransportWithServer(transport, server);
       opened.add(both);

@@ -11,6 +11,7 @@ import io.quorate.core.group.Member;
 import io.quorate.core.group.Part;
 import io.quorate.core.port.Transport;
 import io.quorate.grpc.TestCertificates;
+import io.quorate.grpc.TestConfig.Change;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.access.AccessControl;
 import io.quorate.grpc.access.AccessLevel;
@@ -21,10 +22,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a client certificate signed by the group's CA cannot impersonate a replica. */
 @Tag("full")
@@ -32,6 +36,8 @@ final class PeerAuthenticationTest {
   private static TlsFiles node;
   private static TlsFiles client;
   private static TlsFiles named;
+
+  @AutoClose private final TransportTestCluster group = new TransportTestCluster();
 
   @BeforeAll
   static void makeCertificates(@TempDir Path directory) throws Exception {
@@ -41,43 +47,34 @@ final class PeerAuthenticationTest {
     named = certificates.issueTo("a", "authority");
   }
 
-  private static PeerConfig with(PeerConfig config, TlsFiles tls, boolean namedPeers) {
-    return with(config, tls, new AccessRules(Map.of(), Map.of(), AccessLevel.NONE, namedPeers));
+  private static Change with(TlsFiles tls, boolean namedPeers) {
+    return with(tls, new AccessRules(Map.of(), Map.of(), AccessLevel.NONE, namedPeers));
   }
 
-  private static PeerConfig with(PeerConfig config, TlsFiles tls, AccessRules rules) {
-    return new PeerConfig(
-        config.group(),
-        config.self(),
-        config.runId(),
-        config.configurationHash(),
-        config.members(),
-        tls,
-        new AccessControl(() -> rules),
-        config.limits(),
-        config.generation());
+  private static Change with(TlsFiles tls, AccessRules rules) {
+    return c -> {
+      c.tls = tls;
+      c.access = new AccessControl(() -> rules);
+    };
   }
 
   /**
    * Connects replica A to B with the given certificate. An empty {@code refusal} expects success.
    */
-  private static void connect(TlsFiles ofA, boolean namedPeers, String refusal) {
-    try (TransportTestCluster group = new TransportTestCluster()) {
-      group.bind(A, 0, ofA);
-      group.bind(B, 0, node);
-      TestReplica a = group.createReplica(with(group.config(A), ofA, namedPeers));
-      TestReplica b = group.createReplica(with(group.config(B), node, namedPeers));
-      b.start();
-      a.start();
-      if (refusal.isEmpty()) {
-        a.awaitConnected(B);
-        return;
-      }
-      Await.until(
-          "replica a reports the rejection", () -> a.transport.peerProblems().containsKey(B));
-      assertThat(a.transport.peerProblems().get(B).text()).isEqualTo(refusal);
-      assertThat(b.transport.isConnected(A)).isFalse();
+  private void connect(TlsFiles ofA, boolean namedPeers, String refusal) {
+    group.bindTls(A, ofA);
+    group.bindTls(B, node);
+    TestReplica a = group.createReplica(A, with(ofA, namedPeers));
+    TestReplica b = group.createReplica(B, with(node, namedPeers));
+    b.start();
+    a.start();
+    if (refusal.isEmpty()) {
+      a.awaitConnected(B);
+      return;
     }
+    Await.until("replica a reports the rejection", () -> a.transport.peerProblems().containsKey(B));
+    assertThat(a.transport.peerProblems().get(B).text()).isEqualTo(refusal);
+    assertThat(b.transport.isConnected(A)).isFalse();
   }
 
   @Test
@@ -93,30 +90,28 @@ final class PeerAuthenticationTest {
   @Test
   void rejectsUnknownPeerUntilMemberConfirmsIt() {
     NodeId ann = NodeId.of("ann");
-    try (TransportTestCluster group = new TransportTestCluster()) {
-      group.bind(A, 0, node);
-      group.bind(B, 0, node);
-      TestReplica a = group.createReplica(with(group.config(A), node, true));
-      TestReplica b = group.createReplica(with(group.config(B), node, true));
-      group.bind(ann, 0, client);
-      TestReplica unknown = group.createReplica(with(group.config(ann), client, true));
+    group.bindTls(A, node);
+    group.bindTls(B, node);
+    TestReplica a = group.createReplica(A, with(node, true));
+    TestReplica b = group.createReplica(B, with(node, true));
+    group.bindTls(ann, client);
+    TestReplica unknown = group.createReplica(ann, with(client, true));
 
-      unknown.handshakeState = new byte[] {1};
-      a.start();
-      b.start();
-      unknown.start();
-      Await.until(
-          "replica b has rejected the peer", () -> unknown.transport.peerProblems().containsKey(B));
-      assertThat(unknown.transport.peerProblems().get(B).text()).contains("ann is not a member");
-      assertThat(b.transport.isConnected(ann)).isFalse();
+    unknown.handshakeState = new byte[] {1};
+    a.start();
+    b.start();
+    unknown.start();
+    Await.until(
+        "replica b has rejected the peer", () -> unknown.transport.peerProblems().containsKey(B));
+    assertThat(unknown.transport.peerProblems().get(B).text()).contains("ann is not a member");
+    assertThat(b.transport.isConnected(ann)).isFalse();
 
-      // Notify only replica A of the new member, to simulate that B is lagging.
-      List<Member> all = new ArrayList<>();
-      group.members.forEach((id, at) -> all.add(new Member(id, Part.VOTER, at.toString(), null)));
-      a.transport.members(all);
+    // Notify only replica A of the new member, to simulate that B is lagging.
+    List<Member> all = new ArrayList<>();
+    group.members.forEach((id, at) -> all.add(new Member(id, Part.VOTER, at.toString(), null)));
+    a.transport.members(all);
 
-      b.awaitConnected(ann);
-    }
+    b.awaitConnected(ann);
   }
 
   /**
@@ -126,73 +121,69 @@ final class PeerAuthenticationTest {
   @Test
   void acceptsNewMemberWithOperatorAccess() {
     NodeId ann = NodeId.of("ann");
-    try (TransportTestCluster group = new TransportTestCluster()) {
-      group.bind(A, 0, node);
-      group.bind(B, 0, node);
-      List<Member> old = new ArrayList<>();
-      group.members.forEach((id, at) -> old.add(new Member(id, Part.VOTER, at.toString(), null)));
-      group.servers.get(A).close();
-      group.bind(ann, 0, client);
-      AccessRules rules =
-          new AccessRules(Map.of(), Map.of("ann", AccessLevel.OPERATE), AccessLevel.NONE, true);
-      TestReplica b = group.createReplica(with(group.config(B), node, rules));
-      b.transport.members(old);
-      TestReplica added = group.createReplica(with(group.config(ann), client, true));
+    group.bindTls(A, node);
+    group.bindTls(B, node);
+    List<Member> old = new ArrayList<>();
+    group.members.forEach((id, at) -> old.add(new Member(id, Part.VOTER, at.toString(), null)));
+    group.servers.get(A).close();
+    group.bindTls(ann, client);
+    AccessRules rules =
+        new AccessRules(Map.of(), Map.of("ann", AccessLevel.OPERATE), AccessLevel.NONE, true);
+    TestReplica b = group.createReplica(B, with(node, rules));
+    b.transport.members(old);
+    TestReplica added = group.createReplica(ann, with(client, true));
 
-      added.handshakeState = new byte[] {1};
-      b.start();
-      added.start();
+    added.handshakeState = new byte[] {1};
+    b.start();
+    added.start();
 
-      Await.until(
-          "replica b has accepted or rejected the peer",
-          () -> added.transport.isConnected(B) || added.transport.peerProblems().containsKey(B));
+    Await.until(
+        "replica b has accepted or rejected the peer",
+        () -> added.transport.isConnected(B) || added.transport.peerProblems().containsKey(B));
 
-      assertThat(added.transport.peerProblems()).doesNotContainKey(B);
-    }
+    assertThat(added.transport.peerProblems()).doesNotContainKey(B);
   }
 
   @Test
   void rejectsDuplicatePeerBeforeProcessingItsHandshake() {
-    try (TransportTestCluster group = new TransportTestCluster(A, B)) {
-      TestReplica original = group.startReplica(A);
-      TestReplica b = group.startReplica(B);
-      original.awaitConnected(B);
-      List<NodeId> before = List.copyOf(b.handshakes); // Both may have dialed.
-      TestReplica clone = group.startReplica(A);
+    group.bind(A, B);
+    TestReplica original = group.startReplica(A);
+    TestReplica b = group.startReplica(B);
+    original.awaitConnected(B);
+    List<NodeId> before = List.copyOf(b.handshakes); // Both may have dialed.
+    TestReplica clone = group.startReplica(A);
 
-      Await.until(
-          "replica b has rejected the peer", () -> clone.transport.peerProblems().containsKey(B));
+    Await.until(
+        "replica b has rejected the peer", () -> clone.transport.peerProblems().containsKey(B));
 
-      assertThat(clone.transport.peerProblems().get(B).text())
-          .contains("another process with the name a is already connected to b");
-      assertThat(b.handshakes).isEqualTo(before);
-    }
+    assertThat(clone.transport.peerProblems().get(B).text())
+        .contains("another process with the name a is already connected to b");
+    assertThat(b.handshakes).isEqualTo(before);
   }
 
   @Test
   void answersDuplicatePeerThatTheReplicaRejects() {
-    try (TransportTestCluster group = new TransportTestCluster(A, B)) {
-      group.startReplica(A);
-      TestReplica b = group.startReplica(B);
-      b.awaitConnected(A);
-      b.rejection = new Transport.Rejection("a has another directory", false);
-      List<NodeId> before = List.copyOf(b.handshakes); // Both may have dialed.
-      TestReplica old = group.startReplica(A);
+    group.bind(A, B);
+    group.startReplica(A);
+    TestReplica b = group.startReplica(B);
+    b.awaitConnected(A);
+    b.rejection = new Transport.Rejection("a has another directory", false);
+    List<NodeId> before = List.copyOf(b.handshakes); // Both may have dialed.
+    TestReplica old = group.startReplica(A);
 
-      Await.until("the old machine has an answer", () -> old.handshakes.contains(B));
-      Await.until(
-          "it reports the rejection",
-          () ->
-              old.transport.peerProblems().values().stream()
-                  .anyMatch(problem -> problem.text().contains("another directory")));
-      assertThat(b.handshakes).isEqualTo(before);
-    }
+    Await.until("the old machine has an answer", () -> old.handshakes.contains(B));
+    Await.until(
+        "it reports the rejection",
+        () ->
+            old.transport.peerProblems().values().stream()
+                .anyMatch(problem -> problem.text().contains("another directory")));
+    assertThat(b.handshakes).isEqualTo(before);
   }
 
-  @Test
-  void acceptsCertificateWithNodeNameOrHost() {
-    connect(node, true, "");
-    connect(named, true, "");
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void acceptsCertificateWithNodeNameOrHost(boolean byName) {
+    connect(byName ? named : node, true, "");
   }
 
   @Test

@@ -2,6 +2,7 @@
 
 package io.quorate.grpc.peer;
 
+import static io.quorate.grpc.TestConfig.ORDERS;
 import static io.quorate.grpc.peer.TransportTestCluster.A;
 import static io.quorate.grpc.peer.TransportTestCluster.B;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,14 +13,15 @@ import io.quorate.api.NodeId;
 import io.quorate.core.port.Transport.Listener;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.grpc.EchoRequestHandler;
-import io.quorate.grpc.Fixtures;
 import io.quorate.grpc.ListenAddress;
+import io.quorate.grpc.TestConfig;
+import io.quorate.grpc.TestNetwork;
+import io.quorate.grpc.TransportLimits;
 import io.quorate.grpc.client.ClientConfig;
 import io.quorate.grpc.client.GrpcGateway;
 import io.quorate.grpc.client.GrpcStatusClient;
 import io.quorate.grpc.server.GrpcServer;
 import io.quorate.grpc.server.ServerBindException;
-import io.quorate.grpc.server.ServerConfig;
 import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
 import java.io.IOException;
@@ -29,22 +31,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Phaser;
 import java.util.function.Predicate;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Tests multiple groups that share one port per process. */
 final class SharedPortTest {
-  private static final GroupId ORDERS = GroupId.of("orders");
   private static final GroupId STOCK = GroupId.of("stock");
   private static final ListenAddress ANY_PORT = new ListenAddress("127.0.0.1", 0);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  @AutoClose private final TestNetwork network = new TestNetwork();
 
   private final List<TestReplica> replicas = new ArrayList<>();
 
@@ -60,14 +62,15 @@ final class SharedPortTest {
     TestReplica(GroupId group, NodeId self, ListenAddress listen) {
       this.group = group;
       this.self = self;
-      server = GrpcServer.bind(config(group, self, listen, ServerConfig.Limits.DEFAULT));
-      replicas.add(this);
+      server = bind(group, self, listen);
+      replicas.add(network.own(this));
     }
 
     void start(SortedMap<NodeId, Endpoint> members) {
       PeerConfig config =
-          Fixtures.peerConfig(
-              group, self, UUID.randomUUID(), "5eed", members, null, TransportTestCluster.QUICK);
+          new TestConfig()
+              .with(c -> c.group = group, c -> c.self = self, c -> c.members = members)
+              .peer();
       transport =
           new GrpcTransport(
               config, new TextMessage.Codec(), server.channels(), new TransportStats());
@@ -105,14 +108,8 @@ final class SharedPortTest {
     }
   }
 
-  private static ServerConfig config(
-      GroupId group, NodeId self, ListenAddress listen, ServerConfig.Limits limits) {
-    return Fixtures.serverConfig(group, self, listen, new TreeMap<>(), null, limits);
-  }
-
-  @AfterEach
-  void close() {
-    replicas.forEach(TestReplica::close);
+  private GrpcServer bind(GroupId group, NodeId self, ListenAddress listen) {
+    return network.bind(c -> c.group = group, c -> c.self = self, c -> c.listen = listen);
   }
 
   /** Starts two groups of two replicas each, on two shared ports. */
@@ -222,21 +219,20 @@ final class SharedPortTest {
   void allGroupsNoticeAOneWayPartition() throws IOException {
     List<TestReplica> a = bindProcess(A, 3, ANY_PORT);
     List<TestReplica> b = bindProcess(B, 3, ANY_PORT);
-    try (ThrottlingProxy toB = new ThrottlingProxy(endpoint(b));
-        ThrottlingProxy toA = new ThrottlingProxy(endpoint(a))) {
-      toB.allow(1L << 30);
-      start(b, toA.endpoint(), toB.endpoint());
-      start(a, toA.endpoint(), toB.endpoint());
-      awaitAll(b, "is monitored", replica -> replica.transport.isMonitored(A));
+    ThrottlingProxy toB = network.own(new ThrottlingProxy(endpoint(b)));
+    ThrottlingProxy toA = network.own(new ThrottlingProxy(endpoint(a)));
+    toB.allow(1L << 30);
+    start(b, toA.endpoint(), toB.endpoint());
+    start(a, toA.endpoint(), toB.endpoint());
+    awaitAll(b, "is monitored", replica -> replica.transport.isMonitored(A));
 
-      toB.block();
-      awaitAll(b, "is notified", replica -> replica.events.contains("overdue, monitored: false"));
-      toB.allow(1L << 30);
-      awaitAll(
-          b,
-          "resumes",
-          replica -> replica.events.contains("resumed") && replica.transport.isMonitored(A));
-    }
+    toB.block();
+    awaitAll(b, "is notified", replica -> replica.events.contains("overdue, monitored: false"));
+    toB.allow(1L << 30);
+    awaitAll(
+        b,
+        "resumes",
+        replica -> replica.events.contains("resumed") && replica.transport.isMonitored(A));
   }
 
   @Test
@@ -246,68 +242,60 @@ final class SharedPortTest {
     List<TestReplica> b = bindProcess(B, groups, ANY_PORT);
     Endpoint port = endpoint(b);
     // This proxy forwards nothing, so only the first process can dial.
-    try (ThrottlingProxy toA = new ThrottlingProxy(endpoint(a))) {
-      start(b, toA.endpoint(), port);
-      start(a, toA.endpoint(), port);
-      awaitAll(a, "is monitored", replica -> replica.transport.isMonitored(B));
-      b.forEach(TestReplica::close);
-      awaitAll(
-          a,
-          "finds the port closed",
-          replica ->
-              replica.transport.peerProblems().toString().contains("no server is listening"));
+    ThrottlingProxy toA = network.own(new ThrottlingProxy(endpoint(a)));
+    start(b, toA.endpoint(), port);
+    start(a, toA.endpoint(), port);
+    awaitAll(a, "is monitored", replica -> replica.transport.isMonitored(B));
+    b.forEach(TestReplica::close);
+    awaitAll(
+        a,
+        "finds the port closed",
+        replica -> replica.transport.peerProblems().toString().contains("no server is listening"));
 
-      start(bindProcess(B, groups, ListenAddress.of(port)), toA.endpoint(), port);
-      awaitAll(a, "is monitored again", replica -> replica.transport.isMonitored(B));
-    }
+    start(bindProcess(B, groups, ListenAddress.of(port)), toA.endpoint(), port);
+    awaitAll(a, "is monitored again", replica -> replica.transport.isMonitored(B));
   }
 
   @Test
   void onlyClientsOfDifferentGroupsShareAConnection() throws IOException {
     startAll();
-    try (ThrottlingProxy proxy = new ThrottlingProxy(replicas.get(0).server.endpoint());
-        GrpcGateway orders =
-            new GrpcGateway(Fixtures.clientConfig(ORDERS), proxy.endpoint(), null);
-        GrpcGateway stock = new GrpcGateway(Fixtures.clientConfig(STOCK), proxy.endpoint(), null);
-        GrpcGateway secondStock =
-            new GrpcGateway(Fixtures.clientConfig(STOCK), proxy.endpoint(), null)) {
-      proxy.allow(1L << 30);
-      assertThat(Await.value(orders.handshake()).group()).isEqualTo(ORDERS);
-      assertThat(Await.value(stock.handshake()).group()).isEqualTo(STOCK);
-      var status = new GrpcStatusClient(null, STOCK, null, stock);
-      assertThat(Await.value(status.fetchMembers(proxy.endpoint(), TIMEOUT)).group())
-          .isEqualTo(STOCK);
-      assertThat(proxy.connections).hasValue(1);
+    ThrottlingProxy proxy = network.own(new ThrottlingProxy(replicas.get(0).server.endpoint()));
+    GrpcGateway orders = network.gateway(proxy.endpoint());
+    GrpcGateway stock = network.gateway(proxy.endpoint(), c -> c.group = STOCK);
+    GrpcGateway secondStock = network.gateway(proxy.endpoint(), c -> c.group = STOCK);
+    proxy.allow(1L << 30);
+    assertThat(Await.value(orders.handshake()).group()).isEqualTo(ORDERS);
+    assertThat(Await.value(stock.handshake()).group()).isEqualTo(STOCK);
+    var status = new GrpcStatusClient(null, STOCK, null, stock);
+    assertThat(Await.value(status.fetchMembers(proxy.endpoint(), TIMEOUT)).group())
+        .isEqualTo(STOCK);
+    assertThat(proxy.connections).hasValue(1);
 
-      assertThat(Await.value(secondStock.handshake()).group()).isEqualTo(STOCK);
-      assertThat(proxy.connections).hasValue(2);
-    }
+    assertThat(Await.value(secondStock.handshake()).group()).isEqualTo(STOCK);
+    assertThat(proxy.connections).hasValue(2);
   }
 
   @Test
   void probesOfAReplicaReuseAConnection() throws IOException {
     startAll();
-    var config = new ClientConfig(STOCK, null, null, ClientConfig.Limits.DEFAULT, true);
-    try (ThrottlingProxy proxy = new ThrottlingProxy(replicas.get(0).server.endpoint())) {
-      proxy.allow(1L << 30);
-      for (int i = 0; i < 20; i++) {
-        try (GrpcGateway gateway = new GrpcGateway(config, proxy.endpoint(), null)) {
-          var status = new GrpcStatusClient(null, STOCK, null, gateway);
-          assertThat(Await.value(status.fetchMembers(proxy.endpoint(), TIMEOUT)).group())
-              .isEqualTo(STOCK);
-        }
+    var config = new ClientConfig(STOCK, null, null, TransportLimits.DEFAULT, true);
+    ThrottlingProxy proxy = network.own(new ThrottlingProxy(replicas.get(0).server.endpoint()));
+    proxy.allow(1L << 30);
+    for (int i = 0; i < 20; i++) {
+      try (GrpcGateway gateway = new GrpcGateway(config, proxy.endpoint(), null)) {
+        var status = new GrpcStatusClient(null, STOCK, null, gateway);
+        assertThat(Await.value(status.fetchMembers(proxy.endpoint(), TIMEOUT)).group())
+            .isEqualTo(STOCK);
       }
-      assertThat(proxy.connections).hasValueLessThan(15);
     }
+    assertThat(proxy.connections).hasValueLessThan(15);
   }
 
   @Test
   void groupStartsWhileTheLastOtherGroupStops() {
-    GrpcServer server = GrpcServer.bind(config(ORDERS, A, ANY_PORT, ServerConfig.Limits.DEFAULT));
+    GrpcServer server = bind(ORDERS, A, ANY_PORT);
     Endpoint port = server.endpoint();
     for (int i = 0; i < 200; i++) {
-      ServerConfig next =
-          config(GroupId.of("g" + i), A, ListenAddress.of(port), ServerConfig.Limits.DEFAULT);
       GrpcServer previous = server;
       Phaser together = new Phaser(2);
       CompletableFuture<Void> stopped =
@@ -316,26 +304,21 @@ final class SharedPortTest {
             previous.close();
           });
       together.arriveAndAwaitAdvance();
-      server = GrpcServer.bind(next);
+      server = bind(GroupId.of("g" + i), A, ListenAddress.of(port));
       stopped.join();
       assertThat(server.endpoint()).isEqualTo(port);
     }
-    server.close();
   }
 
   @Test
   void sharedPortRequiresSameLimits() {
     startAll();
-    ServerConfig.Limits usual = ServerConfig.Limits.DEFAULT;
-    ServerConfig.Limits other =
-        new ServerConfig.Limits(
-            usual.messageBytesMax() / 2,
-            usual.callsMax(),
-            usual.repliesBytesMax(),
-            usual.frameBytes());
     Endpoint port = replicas.get(0).server.endpoint();
-    assertThatThrownBy(
-            () -> GrpcServer.bind(config(GroupId.of("bills"), A, ListenAddress.of(port), other)))
+    assertThatThrownBy(() ->
+            network.bind(
+                c -> c.group = GroupId.of("bills"),
+                c -> c.listen = ListenAddress.of(port),
+                c -> c.messageBytesMax /= 2))
         .isInstanceOf(ServerBindException.class)
         .hasMessageContaining("group orders in this process already uses the port with different")
         .hasMessageContaining("Configure group bills with the same settings or a different port");

@@ -8,9 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** A protocol message for tests, with a text and attachments. */
-record TextMessage(String text, List<byte[]> attachments) implements ProtocolMessage {
+public record TextMessage(String text, List<byte[]> attachments) implements ProtocolMessage {
 
-  static TextMessage of(String text, byte[]... attachments) {
+  public static TextMessage of(String text, byte[]... attachments) {
     return new TextMessage(text, List.of(attachments));
   }
 
@@ -26,7 +26,7 @@ record TextMessage(String text, List<byte[]> attachments) implements ProtocolMes
   }
 
   /** A codec that treats a text starting with an exclamation mark as malformed. */
-  static final class Codec implements MessageCodec {
+  public static final class Codec implements MessageCodec {
     @Override
     public WireMessage encode(ProtocolMessage message) {
       TextMessage note = (TextMessage) message;

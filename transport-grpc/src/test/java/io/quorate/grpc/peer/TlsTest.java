@@ -7,15 +7,12 @@ import static io.quorate.grpc.peer.TransportTestCluster.B;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.api.GroupId;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.SubmitRequest;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
 import io.quorate.grpc.EchoRequestHandler;
-import io.quorate.grpc.Fixtures;
 import io.quorate.grpc.TestCertificates;
 import io.quorate.grpc.TlsFiles;
-import io.quorate.grpc.client.ClientConfig;
 import io.quorate.grpc.client.ConnectionFailedException;
 import io.quorate.grpc.client.GrpcGateway;
 import io.quorate.grpc.peer.TransportTestCluster.TestReplica;
@@ -23,7 +20,7 @@ import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FutureReplySink;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,23 +32,14 @@ final class TlsTest {
   private static TlsFiles nodeB;
   private static TlsFiles untrusted;
 
+  @AutoClose private final TransportTestCluster group = new TransportTestCluster();
+
   @BeforeAll
   static void makeCertificates(@TempDir Path directory) throws Exception {
     TestCertificates certificates = new TestCertificates(directory);
     nodeA = certificates.createSelfSigned("a", false, "a", "b");
     nodeB = certificates.createSelfSigned("b", false, "a", "b");
     untrusted = certificates.createSelfSigned("stranger", true, "a", "b", "stranger");
-  }
-
-  private static PeerConfig with(PeerConfig config, @Nullable TlsFiles tls) {
-    return Fixtures.peerConfig(
-        config.group(),
-        config.self(),
-        config.runId(),
-        config.configurationHash(),
-        config.members(),
-        tls,
-        config.limits());
   }
 
   private static Kind persistentProblem(TestReplica replica) {
@@ -65,78 +53,66 @@ final class TlsTest {
 
   @Test
   void peersConnectWithCertificates() {
-    try (TransportTestCluster group = new TransportTestCluster()) {
-      group.bind(A, 0, nodeA);
-      group.bind(B, 0, nodeB);
-      TestReplica a = group.createReplica(with(group.config(A), nodeA));
-      TestReplica b = group.createReplica(with(group.config(B), nodeB));
-      a.start();
-      b.start();
-      b.awaitConnected(A);
-      b.send(A, TextMessage.of("in private", new byte[100_000]));
-      assertThat(a.next().text()).isEqualTo("in private");
-      a.send(B, TextMessage.of("above the limit for unknown callers", new byte[300_000]));
-      assertThat(b.next().attachments().getFirst()).hasSize(300_000);
-    }
+    group.bindTls(A, nodeA);
+    group.bindTls(B, nodeB);
+    TestReplica a = group.createReplica(A, c -> c.tls = nodeA);
+    TestReplica b = group.createReplica(B, c -> c.tls = nodeB);
+    a.start();
+    b.start();
+    b.awaitConnected(A);
+    b.send(A, TextMessage.of("in private", new byte[100_000]));
+    assertThat(a.next().text()).isEqualTo("in private");
+    a.send(B, TextMessage.of("above the limit for unknown callers", new byte[300_000]));
+    assertThat(b.next().attachments().getFirst()).hasSize(300_000);
   }
 
   @Test
   void rejectsPeerWithUntrustedCertificate() {
-    try (TransportTestCluster group = new TransportTestCluster()) {
-      group.bind(A, 0, untrusted);
-      group.bind(B, 0, nodeB);
-      TestReplica a = group.createReplica(with(group.config(A), untrusted));
-      group.createReplica(with(group.config(B), nodeB)).start();
-      a.start();
-      assertThat(persistentProblem(a)).isEqualTo(Kind.TLS);
-      assertThat(a.transport.isConnected(B)).isFalse();
-    }
+    group.bindTls(A, untrusted);
+    group.bindTls(B, nodeB);
+    TestReplica a = group.createReplica(A, c -> c.tls = untrusted);
+    group.startReplica(B, c -> c.tls = nodeB);
+    a.start();
+    assertThat(persistentProblem(a)).isEqualTo(Kind.TLS);
+    assertThat(a.transport.isConnected(B)).isFalse();
   }
 
   @Test
   void reportsTlsMismatch() {
-    try (TransportTestCluster group = new TransportTestCluster()) {
-      group.bind(A, 0, nodeA);
-      group.bind(B, 0);
-      TestReplica a = group.createReplica(with(group.config(A), nodeA));
-      group.createReplica(group.config(B)).start();
-      a.start();
-      assertThat(persistentProblem(a)).isEqualTo(Kind.TLS);
-      assertThat(a.transport.peerProblems().get(B).text()).contains("TLS is enabled on both sides");
-    }
+    group.bindTls(A, nodeA);
+    group.bind(B);
+    TestReplica a = group.createReplica(A, c -> c.tls = nodeA);
+    group.startReplica(B);
+    a.start();
+    assertThat(persistentProblem(a)).isEqualTo(Kind.TLS);
+    assertThat(a.transport.peerProblems().get(B).text()).contains("TLS is enabled on both sides");
   }
 
   @Test
   void clientsConnectWithAndWithoutClientCertificate() {
-    try (TransportTestCluster group = new TransportTestCluster()) {
-      group.bind(A, 0, nodeA);
-      group.servers.get(A).serveClients(new EchoRequestHandler());
-      ClientConfig config =
-          Fixtures.clientConfig(GroupId.of("orders"), nodeB, ClientConfig.Limits.DEFAULT);
-      CompletableFuture<byte[]> result = new CompletableFuture<>();
-      try (GrpcGateway gateway = Fixtures.connect(config, group.members.get(A))) {
-        gateway.submit(
-            SubmitRequest.of(CommandKind.PLAIN, new byte[] {8}), new FutureReplySink(result), 1);
-        gateway.flush();
-        assertThat(Await.value(result)).containsExactly(8);
-      }
-      ClientConfig plain = Fixtures.clientConfig(GroupId.of("orders"));
-      try (GrpcGateway gateway = Fixtures.connect(plain, group.members.get(A))) {
-        Throwable failed = Await.failure(gateway.handshake());
-        assertThat(failed).isInstanceOf(ConnectionFailedException.class);
-      }
+    group.bindTls(A, nodeA);
+    group.servers.get(A).serveClients(new EchoRequestHandler());
+    CompletableFuture<byte[]> result = new CompletableFuture<>();
+    try (GrpcGateway gateway = group.network.connect(group.members.get(A), c -> c.tls = nodeB)) {
+      gateway.submit(
+          SubmitRequest.of(CommandKind.PLAIN, new byte[] {8}), new FutureReplySink(result), 1);
+      gateway.flush();
+      assertThat(Await.value(result)).containsExactly(8);
     }
+
+    GrpcGateway gateway = group.network.connect(group.members.get(A));
+    Throwable failed = Await.failure(gateway.handshake());
+    assertThat(failed).isInstanceOf(ConnectionFailedException.class);
   }
 
   @Test
   void reportsMissingFiles() {
     TlsFiles missing =
         new TlsFiles(nodeA.certificate(), Path.of("no-such.key"), nodeA.trusted(), true);
-    try (TransportTestCluster group = new TransportTestCluster(A, B)) {
-      assertThatThrownBy(() -> group.bind(A, 0, missing))
-          .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("tls.key")
-          .hasMessageContaining("no-such.key");
-    }
+    group.bind(A, B);
+    assertThatThrownBy(() -> group.bindTls(A, missing))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("tls.key")
+        .hasMessageContaining("no-such.key");
   }
 }

@@ -2,6 +2,8 @@
 
 package io.quorate.grpc.server;
 
+import static io.quorate.grpc.TestConfig.ORDERS;
+import static io.quorate.grpc.TestNetwork.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.GroupId;
@@ -12,6 +14,7 @@ import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
+import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
@@ -19,14 +22,14 @@ import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.grpc.BearerToken;
 import io.quorate.grpc.EchoRequestHandler;
-import io.quorate.grpc.Fixtures;
 import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.TestCertificates;
+import io.quorate.grpc.TestConfig;
+import io.quorate.grpc.TestNetwork;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.access.AccessControl;
 import io.quorate.grpc.access.AccessLevel;
 import io.quorate.grpc.access.AccessRules;
-import io.quorate.grpc.client.ClientConfig;
 import io.quorate.grpc.client.GrpcGateway;
 import io.quorate.grpc.client.GrpcStatusClient;
 import io.quorate.node.config.Endpoint;
@@ -38,12 +41,14 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,11 +59,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("essential")
 final class AccessControlTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final GroupId ORDERS = GroupId.of("orders");
 
   private static TlsFiles node;
   private static TlsFiles ann;
   private static TlsFiles expired;
+
+  @AutoClose private final TestNetwork network = new TestNetwork();
 
   @TempDir private Path directory;
 
@@ -76,22 +82,17 @@ final class AccessControlTest {
     return new AccessRules(byHash, rights, AccessLevel.NONE, true);
   }
 
-  private static GrpcServer serve(AccessControl access, @Nullable TlsFiles tls) {
-    SortedMap<NodeId, Endpoint> members = new TreeMap<>();
-    members.put(NodeId.of("n1"), new Endpoint("127.0.0.1", 7101));
-    GrpcServer server =
-        new GrpcServer(
-            new ServerConfig(
-                ORDERS,
-                NodeId.of("n1"),
-                new ListenAddress("127.0.0.1", 0),
-                members,
-                tls,
-                access,
-                ServerConfig.Limits.DEFAULT),
-            Duration.ofMillis(20));
+  private GrpcServer serve(Supplier<AccessRules> rules, @Nullable TlsFiles tls) {
+    var config = new TestConfig().with(c -> c.access = new AccessControl(rules), c -> c.tls = tls);
+    config.members.put(config.self, new Endpoint("127.0.0.1", 7101));
+    GrpcServer server = network.own(new GrpcServer(config.server(), Duration.ofMillis(20)));
     server.serveClients(new EchoRequestHandler());
     return server;
+  }
+
+  private GrpcGateway connect(
+      GrpcServer server, @Nullable TlsFiles tls, @Nullable BearerToken token) {
+    return network.connect(server.endpoint(), c -> c.tls = tls, c -> c.token = token);
   }
 
   private BearerToken token(String token) throws IOException {
@@ -102,28 +103,10 @@ final class AccessControlTest {
 
   /** Makes a call and returns its refusal, or null if it succeeded. */
   private static @Nullable Refusal outcome(GrpcGateway gateway, Call call) {
-    CompletableFuture<Refusal> refused = new CompletableFuture<>();
-    CompletableFuture<Object> ended = new CompletableFuture<>();
-    call.invoke(
-        gateway,
-        new Gateway.ReplySink() {
-          @Override
-          public void done(long tag, long index, long epoch, byte[] result) {
-            ended.complete(result);
-          }
-
-          @Override
-          public void refused(long tag, Refusal refusal) {
-            refused.complete(refusal);
-            ended.complete(refusal);
-          }
-
-          @Override
-          public void flush() {}
-        });
+    var ended = new CompletableFuture<@Nullable Refusal>();
+    call.invoke(gateway, ReplyUtils.sink(_ -> ended.complete(null), ended::complete));
     gateway.flush();
-    var _ = Await.value(ended);
-    return refused.getNow(null);
+    return Await.value(ended.thenApply(Optional::ofNullable)).orElse(null);
   }
 
   private interface Call {
@@ -143,10 +126,9 @@ final class AccessControlTest {
       (gateway, sink) -> gateway.ask(Gateway.Subject.SNAPSHOTS, new byte[1], sink, 1);
 
   /** Tries each kind of call and returns the highest access level granted to the client. */
-  private static AccessLevel grantedLevel(
+  private AccessLevel grantedLevel(
       GrpcServer server, @Nullable TlsFiles tls, @Nullable BearerToken token) {
-    ClientConfig config = new ClientConfig(ORDERS, tls, token, ClientConfig.Limits.DEFAULT, false);
-    try (GrpcGateway gateway = Fixtures.connect(config, server.endpoint())) {
+    try (GrpcGateway gateway = connect(server, tls, token)) {
       boolean reads = outcome(gateway, READ) == null;
       boolean writes = outcome(gateway, WRITE) == null;
       boolean operates = outcome(gateway, TRANSFER) == null;
@@ -177,91 +159,74 @@ final class AccessControlTest {
                 AccessLevel.WRITE,
                 "ann",
                 AccessLevel.OPERATE));
-    try (GrpcServer server = serve(new AccessControl(() -> rules), null)) {
-      assertThat(grantedLevel(server, null, token("r-1"))).isEqualTo(AccessLevel.READ);
-      assertThat(grantedLevel(server, null, token("w-1"))).isEqualTo(AccessLevel.WRITE);
-      assertThat(grantedLevel(server, null, token("o-1"))).isEqualTo(AccessLevel.OPERATE);
-      assertThat(grantedLevel(server, null, token("x-1")))
-          .as("token without rights")
-          .isEqualTo(AccessLevel.NONE);
-      assertThat(grantedLevel(server, null, token("guess")))
-          .as("unknown")
-          .isEqualTo(AccessLevel.NONE);
-      assertThat(grantedLevel(server, null, null)).as("no token").isEqualTo(AccessLevel.NONE);
-    }
+    GrpcServer server = serve(() -> rules, null);
+    assertThat(grantedLevel(server, null, token("r-1"))).isEqualTo(AccessLevel.READ);
+    assertThat(grantedLevel(server, null, token("w-1"))).isEqualTo(AccessLevel.WRITE);
+    assertThat(grantedLevel(server, null, token("o-1"))).isEqualTo(AccessLevel.OPERATE);
+    assertThat(grantedLevel(server, null, token("x-1")))
+        .as("token without rights")
+        .isEqualTo(AccessLevel.NONE);
+    assertThat(grantedLevel(server, null, token("guess")))
+        .as("unknown")
+        .isEqualTo(AccessLevel.NONE);
+    assertThat(grantedLevel(server, null, null)).as("no token").isEqualTo(AccessLevel.NONE);
   }
 
   @Test
   void sharedConnectionKeepsTheRulesOfEachGroupAndTheTokenOfEachClient() throws Exception {
     GroupId stock = GroupId.of("stock");
     AccessRules rules = rules(Map.of("r-1", "dashboard"), Map.of("dashboard", AccessLevel.READ));
-    try (GrpcServer server = serve(new AccessControl(() -> rules), null);
-        GrpcServer unrestricted =
-            GrpcServer.bind(
-                Fixtures.serverConfig(
-                    stock,
-                    NodeId.of("n1"),
-                    ListenAddress.of(server.endpoint()),
-                    new TreeMap<>(),
-                    null,
-                    ServerConfig.Limits.DEFAULT));
-        GrpcGateway first =
-            new GrpcGateway(
-                new ClientConfig(stock, null, token("r-1"), ClientConfig.Limits.DEFAULT, false),
-                server.endpoint(),
-                null)) {
-      unrestricted.serveClients(new EchoRequestHandler());
-      assertThat(outcome(first, TRANSFER)).isNull();
+    GrpcServer server = serve(() -> rules, null);
+    network.serve(
+        new EchoRequestHandler(),
+        c -> c.group = stock,
+        c -> c.listen = ListenAddress.of(server.endpoint()));
+    BearerToken reader = token("r-1");
+    GrpcGateway first =
+        network.gateway(server.endpoint(), c -> c.group = stock, c -> c.token = reader);
+    assertThat(outcome(first, TRANSFER)).isNull();
 
-      assertThat(grantedLevel(server, null, token("r-1"))).isEqualTo(AccessLevel.READ);
-      assertThat(first.sharedConnection()).isNotNull();
-      assertThat(grantedLevel(server, null, token("replaced"))).isEqualTo(AccessLevel.NONE);
-      assertThat(grantedLevel(server, null, null)).isEqualTo(AccessLevel.NONE);
-    }
+    assertThat(grantedLevel(server, null, token("r-1"))).isEqualTo(AccessLevel.READ);
+    assertThat(first.sharedConnection()).isNotNull();
+    assertThat(grantedLevel(server, null, token("replaced"))).isEqualTo(AccessLevel.NONE);
+    assertThat(grantedLevel(server, null, null)).isEqualTo(AccessLevel.NONE);
   }
 
   @Test
   void sharedTlsConnectionKeepsTheCertificateOfEachClient() {
     AccessRules rules = rules(Map.of(), Map.of("ann", AccessLevel.WRITE));
-    try (GrpcServer server = serve(new AccessControl(() -> rules), node);
-        GrpcGateway first =
-            new GrpcGateway(
-                new ClientConfig(null, ann, null, ClientConfig.Limits.DEFAULT, false),
-                server.endpoint(),
-                null)) {
-      assertThat(outcome(first, WRITE)).isNull();
+    GrpcServer server = serve(() -> rules, node);
+    GrpcGateway first = network.gateway(server.endpoint(), c -> c.group = null, c -> c.tls = ann);
+    assertThat(outcome(first, WRITE)).isNull();
 
-      assertThat(grantedLevel(server, ann, null)).isEqualTo(AccessLevel.WRITE);
-      assertThat(first.sharedConnection()).isNotNull();
-      assertThat(grantedLevel(server, node, null)).isEqualTo(AccessLevel.OPERATE);
-    }
+    assertThat(grantedLevel(server, ann, null)).isEqualTo(AccessLevel.WRITE);
+    assertThat(first.sharedConnection()).isNotNull();
+    assertThat(grantedLevel(server, node, null)).isEqualTo(AccessLevel.OPERATE);
   }
 
   @Test
   void refusalNamesCallerOperationAndSetting() throws Exception {
     AccessRules rules = rules(Map.of("r-1", "dashboard"), Map.of("dashboard", AccessLevel.READ));
-    try (GrpcServer server = serve(new AccessControl(() -> rules), null)) {
-      assertThat(refusal(server, token("r-1"), WRITE))
-          .isEqualTo(
-              "dashboard is not authorized to write to group orders. Add this name to"
-                  + " quorate.access.write");
-      assertThat(refusal(server, token("r-1"), TRANSFER))
-          .isEqualTo(
-              "dashboard is not authorized to operate group orders. Add this name to"
-                  + " quorate.access.operate");
-      assertThat(refusal(server, token("guess"), READ))
-          .isEqualTo(
-              "a client with an unknown token is not authorized to read from group orders. Add the"
-                  + " token's SHA-256 hash to quorate.access.tokens");
-      assertThat(refusal(server, null, WRITE))
-          .startsWith(
-              "a client without a token is not authorized to write to group orders. Pass a token");
-    }
+    GrpcServer server = serve(() -> rules, null);
+    assertThat(refusal(server, token("r-1"), WRITE))
+        .isEqualTo(
+            "dashboard is not authorized to write to group orders. Add this name to"
+                + " quorate.access.write");
+    assertThat(refusal(server, token("r-1"), TRANSFER))
+        .isEqualTo(
+            "dashboard is not authorized to operate group orders. Add this name to"
+                + " quorate.access.operate");
+    assertThat(refusal(server, token("guess"), READ))
+        .isEqualTo(
+            "a client with an unknown token is not authorized to read from group orders. Add the"
+                + " token's SHA-256 hash to quorate.access.tokens");
+    assertThat(refusal(server, null, WRITE))
+        .startsWith(
+            "a client without a token is not authorized to write to group orders. Pass a token");
   }
 
-  private static String refusal(GrpcServer server, @Nullable BearerToken token, Call call) {
-    ClientConfig config = new ClientConfig(ORDERS, null, token, ClientConfig.Limits.DEFAULT, false);
-    try (GrpcGateway gateway = Fixtures.connect(config, server.endpoint())) {
+  private String refusal(GrpcServer server, @Nullable BearerToken token, Call call) {
+    try (GrpcGateway gateway = connect(server, null, token)) {
       Refusal refusal = outcome(gateway, call);
       assertThat(refusal).isNotNull();
       assertThat(refusal.code()).isEqualTo(RefusalCode.NOT_AUTHORIZED);
@@ -274,66 +239,55 @@ final class AccessControlTest {
   void revocationAppliesToOpenConnections() throws Exception {
     AccessRules first = rules(Map.of("w-1", "shop"), Map.of("shop", AccessLevel.WRITE));
     AtomicReference<AccessRules> settings = new AtomicReference<>(first);
-    try (GrpcServer server = serve(new AccessControl(settings::get), null);
-        GrpcGateway gateway =
-            Fixtures.connect(
-                new ClientConfig(ORDERS, null, token("w-1"), ClientConfig.Limits.DEFAULT, false),
-                server.endpoint())) {
-      assertThat(outcome(gateway, WRITE)).isNull();
-      settings.set(rules(Map.of("w-2", "shop"), Map.of("shop", AccessLevel.WRITE)));
-      Await.until("the old token is rejected", () -> outcome(gateway, WRITE) != null);
-      assertThat(gateway.connected()).isTrue();
-      settings.set(first);
-      Await.until("the old token is accepted again", () -> outcome(gateway, WRITE) == null);
-    }
+    GrpcServer server = serve(settings::get, null);
+    GrpcGateway gateway = connect(server, null, token("w-1"));
+    assertThat(outcome(gateway, WRITE)).isNull();
+    settings.set(rules(Map.of("w-2", "shop"), Map.of("shop", AccessLevel.WRITE)));
+    Await.until("the old token is rejected", () -> outcome(gateway, WRITE) != null);
+    assertThat(gateway.connected()).isTrue();
+    settings.set(first);
+    Await.until("the old token is accepted again", () -> outcome(gateway, WRITE) == null);
   }
 
   @Test
   void identifiesClientsByNameAndReplicasByHost() {
     for (String name : new String[] {"ann", "urn:ann"}) {
       AccessRules rules = rules(Map.of(), Map.of(name, AccessLevel.WRITE));
-      try (GrpcServer server = serve(new AccessControl(() -> rules), node)) {
+      try (GrpcServer server = serve(() -> rules, node)) {
         assertThat(grantedLevel(server, ann, null)).as(name).isEqualTo(AccessLevel.WRITE);
         assertThat(grantedLevel(server, node, null)).as("a replica").isEqualTo(AccessLevel.OPERATE);
       }
     }
     AccessRules others = rules(Map.of(), Map.of("ben", AccessLevel.WRITE));
-    try (GrpcServer server = serve(new AccessControl(() -> others), node)) {
-      assertThat(grantedLevel(server, ann, null)).isEqualTo(AccessLevel.NONE);
-    }
+    GrpcServer server = serve(() -> others, node);
+    assertThat(grantedLevel(server, ann, null)).isEqualTo(AccessLevel.NONE);
   }
 
   @Test
   void rejectsExpiredCertificate() {
     AccessRules rules = rules(Map.of(), Map.of("late", AccessLevel.OPERATE));
-    try (GrpcServer server = serve(new AccessControl(() -> rules), node)) {
-      assertThat(
-              Await.failure(
-                  new GrpcStatusClient(expired, null, null, null)
-                      .fetchReport(server.endpoint(), TIMEOUT)))
-          .hasMessageContaining("late.crt expired at 20");
-    }
+    GrpcServer server = serve(() -> rules, node);
+    assertThat(Await.failure(status(expired, server.endpoint())))
+        .hasMessageContaining("late.crt expired at 20");
   }
 
   @Test
   void acceptsTokenOverTlsWithoutClientCertificate() throws Exception {
     AccessRules rules = rules(Map.of("w-1", "shop"), Map.of("shop", AccessLevel.WRITE));
     TlsFiles trusting = new TlsFiles(Path.of(""), Path.of(""), node.trusted(), false);
-    try (GrpcServer server = serve(new AccessControl(() -> rules), node)) {
-      assertThat(grantedLevel(server, trusting, token("w-1"))).isEqualTo(AccessLevel.WRITE);
-      assertThat(grantedLevel(server, trusting, null)).isEqualTo(AccessLevel.NONE);
-    }
+    GrpcServer server = serve(() -> rules, node);
+    assertThat(grantedLevel(server, trusting, token("w-1"))).isEqualTo(AccessLevel.WRITE);
+    assertThat(grantedLevel(server, trusting, null)).isEqualTo(AccessLevel.NONE);
   }
 
   @Test
   void appliesDefaultAccessLevel() {
     AccessRules rules = new AccessRules(Map.of(), Map.of(), AccessLevel.READ, true);
-    try (GrpcServer server = serve(new AccessControl(() -> rules), null)) {
+    try (GrpcServer server = serve(() -> rules, null)) {
       assertThat(grantedLevel(server, null, null)).isEqualTo(AccessLevel.READ);
     }
-    try (GrpcServer server = serve(Fixtures.allowAll(), null)) {
-      assertThat(grantedLevel(server, null, null)).isEqualTo(AccessLevel.OPERATE);
-    }
+    GrpcServer server = serve(() -> AccessRules.OPEN, null);
+    assertThat(grantedLevel(server, null, null)).isEqualTo(AccessLevel.OPERATE);
   }
 
   private static final Call SWITCH_STATUS = switchCall(new BackendSwitchRequest.Status());
@@ -345,9 +299,9 @@ final class AccessControlTest {
     return (gateway, sink) -> gateway.ask(Gateway.Subject.SWITCH, request.encode(), sink, 1);
   }
 
-  private static List<Call> allowedAsReplica(GrpcServer server, @Nullable TlsFiles tls) {
-    ClientConfig config = new ClientConfig(ORDERS, tls, null, ClientConfig.Limits.DEFAULT, true);
-    try (GrpcGateway gateway = Fixtures.connect(config, server.endpoint())) {
+  private List<Call> allowedAsReplica(GrpcServer server, @Nullable TlsFiles tls) {
+    try (GrpcGateway gateway =
+        network.connect(server.endpoint(), c -> c.tls = tls, c -> c.replica = true)) {
       return Stream.of(SWITCH_STATUS, SWITCH_CHECK, BACKUP, READ, WRITE, TRANSFER)
           .filter(call -> outcome(gateway, call) == null)
           .toList();
@@ -356,37 +310,34 @@ final class AccessControlTest {
 
   @Test
   void replicaWithoutATokenCanFollowASwitch() {
-    try (GrpcServer server = serve(new AccessControl(() -> rules(Map.of(), Map.of())), null)) {
-      assertThat(allowedAsReplica(server, null)).containsExactly(SWITCH_STATUS);
+    GrpcServer server = serve(() -> rules(Map.of(), Map.of()), null);
+    assertThat(allowedAsReplica(server, null)).containsExactly(SWITCH_STATUS);
 
-      server.serveLaggingReplicas(new TreeMap<>());
+    server.serveLaggingReplicas(new TreeMap<>());
 
-      assertThat(allowedAsReplica(server, null)).containsExactly(SWITCH_STATUS, BACKUP);
-      assertThat(grantedLevel(server, null, null)).isEqualTo(AccessLevel.NONE);
-    }
+    assertThat(allowedAsReplica(server, null)).containsExactly(SWITCH_STATUS, BACKUP);
+    assertThat(grantedLevel(server, null, null)).isEqualTo(AccessLevel.NONE);
   }
 
   @Test
   void followingASwitchOverTlsRequiresACertificate() {
     AccessRules anyPeer = new AccessRules(Map.of(), Map.of(), AccessLevel.NONE, false);
     TlsFiles trusting = new TlsFiles(Path.of(""), Path.of(""), node.trusted(), false);
-    try (GrpcServer server = serve(new AccessControl(() -> anyPeer), node)) {
-      server.serveLaggingReplicas(new TreeMap<>());
+    GrpcServer server = serve(() -> anyPeer, node);
+    server.serveLaggingReplicas(new TreeMap<>());
 
-      assertThat(allowedAsReplica(server, ann)).containsExactly(SWITCH_STATUS, BACKUP);
-      assertThat(allowedAsReplica(server, trusting)).isEmpty();
-    }
+    assertThat(allowedAsReplica(server, ann)).containsExactly(SWITCH_STATUS, BACKUP);
+    assertThat(allowedAsReplica(server, trusting)).isEmpty();
   }
 
   @Test
   void namedPeersMustBeKnownToFollowASwitch() {
-    try (GrpcServer server = serve(new AccessControl(() -> rules(Map.of(), Map.of())), node)) {
-      server.serveLaggingReplicas(new TreeMap<>());
-      assertThat(allowedAsReplica(server, node)).contains(SWITCH_STATUS, BACKUP);
-      assertThat(allowedAsReplica(server, ann)).isEmpty();
+    GrpcServer server = serve(() -> rules(Map.of(), Map.of()), node);
+    server.serveLaggingReplicas(new TreeMap<>());
+    assertThat(allowedAsReplica(server, node)).contains(SWITCH_STATUS, BACKUP);
+    assertThat(allowedAsReplica(server, ann)).isEmpty();
 
-      server.serveLaggingReplicas(new TreeMap<>(Map.of(NodeId.of("ann"), server.endpoint())));
-      assertThat(allowedAsReplica(server, ann)).containsExactly(SWITCH_STATUS, BACKUP);
-    }
+    server.serveLaggingReplicas(new TreeMap<>(Map.of(NodeId.of("ann"), server.endpoint())));
+    assertThat(allowedAsReplica(server, ann)).containsExactly(SWITCH_STATUS, BACKUP);
   }
 }

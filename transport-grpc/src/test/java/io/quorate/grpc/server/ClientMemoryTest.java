@@ -5,31 +5,23 @@ package io.quorate.grpc.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.quorate.api.GroupId;
-import io.quorate.api.NodeId;
-import io.quorate.core.group.GroupHistory;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
 import io.quorate.grpc.ByteBudget;
 import io.quorate.grpc.EchoRequestHandler;
-import io.quorate.grpc.Fixtures;
-import io.quorate.grpc.ListenAddress;
-import io.quorate.grpc.access.CallerIdentity;
-import io.quorate.grpc.codec.CallFrame;
+import io.quorate.grpc.FakeStream;
+import io.quorate.grpc.TestConfig;
+import io.quorate.grpc.codec.Frame;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.codec.RecordBatch;
 import io.quorate.grpc.codec.RecordBatch.RecordType;
 import io.quorate.grpc.codec.RefusalCodec;
+import io.quorate.grpc.codec.StreamType;
 import io.quorate.grpc.proto.ClientHello;
 import io.quorate.sim.contract.Await;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Test;
 
@@ -37,14 +29,6 @@ import org.junit.jupiter.api.Test;
 final class ClientMemoryTest {
   private static final int MIB = 1 << 20;
   private static final int LARGE = MIB / 4;
-  private static final ServerConfig CONFIG =
-      Fixtures.serverConfig(
-          GroupId.of("orders"),
-          NodeId.of("n1"),
-          new ListenAddress("127.0.0.1", 0),
-          new TreeMap<>(),
-          null,
-          ServerConfig.Limits.DEFAULT);
 
   private final ClientMemory process =
       new ClientMemory(
@@ -91,7 +75,7 @@ final class ClientMemoryTest {
     other.submit(LARGE);
     assertThat(other.awaitResponses()).containsExactly("done");
 
-    clients.forEach(client -> client.connection.onCancel());
+    clients.forEach(client -> client.listener.onClose(Status.CANCELLED));
     assertThat(group.requests().available())
         .as("the replica still holds the calls")
         .isNotPositive();
@@ -104,41 +88,41 @@ final class ClientMemoryTest {
   @Test
   void slowReaderDoesNotDelayOthersAndRecovers() {
     Client slow = new Client(group, replica);
-    slow.ready = false;
+    slow.framesMax = 0;
     slow.send(RecordType.READ, 1, 1, LARGE);
-    assertThat(slow.connection.isBackedUp()).isFalse();
+    assertThat(slow.isBackedUp()).isFalse();
     slow.send(RecordType.READ, 1, 2, LARGE);
-    assertThat(slow.connection.isBackedUp()).isTrue();
+    assertThat(slow.isBackedUp()).isTrue();
 
     Client fast = new Client(group, replica);
-    assertThat(fast.connection.isBackedUp()).isFalse();
+    assertThat(fast.isBackedUp()).isFalse();
     fast.send(RecordType.READ, 1, 1, LARGE);
     assertThat(fast.awaitResponses()).containsExactly("done");
 
     assertThat(slow.awaitResponses()).containsOnly("done");
     awaitReleased();
-    assertThat(slow.connection.isBackedUp()).isFalse();
+    assertThat(slow.isBackedUp()).isFalse();
   }
 
   @Test
   void manySlowReadersCannotDisplaceTheResultsOfCommands() {
     List<Client> clients = connect(20);
     for (Client client : clients) {
-      client.ready = false;
+      client.framesMax = 0;
       client.send(RecordType.ASK, Gateway.Subject.EVENTS.number(), 1, LARGE);
     }
     assertThat(process.responses().used()).isLessThanOrEqualTo(MIB + LARGE);
 
     clients.getLast().submit(LARGE);
     assertThat(clients.getLast().awaitResponses()).containsExactly("OVERLOADED", "done");
-    clients.forEach(client -> client.connection.onCancel());
+    clients.forEach(client -> client.listener.onClose(Status.CANCELLED));
     awaitReleased();
   }
 
   @Test
   void resultsBeyondTheReserveAreRetriedAndDoNotBlockOtherClients() {
     Client slow = new Client(group, replica);
-    slow.ready = false;
+    slow.framesMax = 0;
     replica.hold();
     for (int i = 0; i < 20; i++) {
       slow.submit(0);
@@ -151,7 +135,7 @@ final class ClientMemoryTest {
     assertThat(other.awaitResponses()).containsExactly("done");
 
     assertThat(slow.awaitResponses().subList(0, 18)).containsOnly("done");
-    assertThat(slow.responses.getLast()).isEqualTo("INDETERMINATE");
+    assertThat(slow.awaitResponses().getLast()).isEqualTo("INDETERMINATE");
     awaitReleased();
   }
 
@@ -163,7 +147,7 @@ final class ClientMemoryTest {
       client.awaitResponses();
       awaitReleased();
     }
-    client.ready = false;
+    client.framesMax = 0;
     replica.hold();
     while (client.requested.get() > 0 && client.sent < 100) {
       client.submit(0);
@@ -208,32 +192,25 @@ final class ClientMemoryTest {
                 && process.unread().used() == 0);
   }
 
-  private static final class Client extends ServerCall<CallFrame, CallFrame> {
-    final AtomicInteger requested = new AtomicInteger();
-    final List<String> responses = new CopyOnWriteArrayList<>();
-    final ClientConnection connection;
-    volatile boolean ready = true;
+  private static final class Client extends FakeStream<Frame> {
     int sent;
 
     Client(ClientMemory memory, EchoRequestHandler replica) {
-      var caller =
-          new CallerIdentity(
-              CONFIG.access(), CONFIG.group(), CONFIG::members, this, new Metadata());
-      connection =
-          new ClientConnection(
-              CONFIG,
-              CONFIG.members(),
-              replica,
-              () -> GroupHistory.UNKNOWN,
-              caller,
-              new BackendSwitchAccessPolicy(),
-              memory,
-              this,
-              Integer.MAX_VALUE,
-              ended -> {});
+      var service = new ClientService(new TestConfig().server(), memory);
+      service.open(replica);
+      service.accept(this, new Metadata());
       var hello =
           ClientHello.newBuilder().setProtocolVersion(GrpcMethodDescriptors.PROTOCOL_VERSION);
-      connection.onMessage(new CallFrame.Hello(hello.build().toByteArray()));
+      receive(new Frame.Hello(hello.build().toByteArray()));
+    }
+
+    private void receive(Frame frame) {
+      assertThat(requested.getAndDecrement()).isOne();
+      listener.onMessage(frame);
+    }
+
+    boolean isBackedUp() {
+      return ((ClientConnection) listener).isBackedUp();
     }
 
     void sendUntilPaused(int commandsMax) {
@@ -249,54 +226,29 @@ final class ClientMemoryTest {
     void send(int type, int detail, long tag, int bytes) {
       RecordBatch frame = new RecordBatch(0);
       frame.append(type, detail, tag, 0, 0, 0, new byte[bytes], 0, bytes);
-      assertThat(requested.getAndDecrement()).isOne();
       sent++;
-      connection.onMessage(new CallFrame.Batch(frame));
+      receive(new Frame.Records(frame));
     }
 
     List<String> awaitResponses() {
-      ready = true;
-      connection.onReady();
-      Await.until("all calls are answered", () -> responses.size() == sent);
+      framesMax = Integer.MAX_VALUE;
+      listener.onReady();
+      Await.until("all calls are answered", () -> responses().size() == sent);
+      return responses();
+    }
+
+    private List<String> responses() {
+      List<String> responses = new ArrayList<>();
+      frames(StreamType.CLIENT)
+          .forEach(frame -> {
+            while (frame instanceof Frame.Records(RecordBatch records) && records.advance()) {
+              responses.add(
+                  records.type() == RecordType.DONE
+                      ? "done"
+                      : RefusalCodec.read(records).code().name());
+            }
+          });
       return responses;
-    }
-
-    @Override
-    public void sendMessage(CallFrame frame) {
-      if (frame instanceof CallFrame.Batch(RecordBatch records)) {
-        while (records.advance()) {
-          responses.add(
-              records.type() == RecordType.DONE
-                  ? "done"
-                  : RefusalCodec.read(records).code().name());
-        }
-      }
-    }
-
-    @Override
-    public void request(int frames) {
-      requested.addAndGet(frames);
-    }
-
-    @Override
-    public boolean isReady() {
-      return ready;
-    }
-
-    @Override
-    public void sendHeaders(Metadata headers) {}
-
-    @Override
-    public void close(Status status, Metadata trailers) {}
-
-    @Override
-    public boolean isCancelled() {
-      return false;
-    }
-
-    @Override
-    public MethodDescriptor<CallFrame, CallFrame> getMethodDescriptor() {
-      return GrpcMethodDescriptors.CALLS;
     }
   }
 }

@@ -2,25 +2,20 @@
 
 package io.quorate.grpc.server;
 
+import static io.quorate.grpc.TestNetwork.status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.api.GroupId;
-import io.quorate.api.NodeId;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.grpc.EchoRequestHandler;
-import io.quorate.grpc.Fixtures;
-import io.quorate.grpc.ListenAddress;
+import io.quorate.grpc.TestNetwork;
 import io.quorate.grpc.TlsFiles;
-import io.quorate.grpc.client.GrpcStatusClient;
 import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.local.TestProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +29,8 @@ final class OpensslCertificatesTest {
   private static final String EC = "ecparam -genkey -name prime256v1";
   private static final String ED25519 = "genpkey -algorithm ed25519";
   private static final String BOTH_ROLES = "extendedKeyUsage=serverAuth,clientAuth";
+
+  @AutoClose private final TestNetwork network = new TestNetwork();
 
   @TempDir private Path directory;
 
@@ -56,23 +53,8 @@ final class OpensslCertificatesTest {
         Files.writeString(directory.resolve(name + ".pem"), pem), key, authority, true);
   }
 
-  private static GrpcServer server(TlsFiles tls) {
-    GrpcServer server =
-        GrpcServer.bind(
-            Fixtures.serverConfig(
-                GroupId.of("orders"),
-                NodeId.of("n1"),
-                new ListenAddress("127.0.0.1", 0),
-                new TreeMap<>(),
-                tls,
-                ServerConfig.Limits.DEFAULT));
-    server.serveClients(new EchoRequestHandler());
-    return server;
-  }
-
-  private static CompletableFuture<ReplicaReport> status(TlsFiles client, Endpoint endpoint) {
-    return new GrpcStatusClient(client, null, null, null)
-        .fetchReport(endpoint, Duration.ofSeconds(20));
+  private GrpcServer server(TlsFiles tls) {
+    return network.serve(new EchoRequestHandler(), c -> c.tls = tls);
   }
 
   @ParameterizedTest
@@ -88,21 +70,19 @@ final class OpensslCertificatesTest {
     TlsFiles anonymous = new TlsFiles(Path.of(""), Path.of(""), files.trusted(), false);
     assertThat(Files.readString(files.key())).contains("BEGIN " + label);
 
-    try (GrpcServer server = server(files)) {
-      assertThat(Await.value(status(files, server.endpoint())).healthy()).isTrue();
-      assertThat(Await.failure(status(files, new Endpoint("localhost", server.endpoint().port()))))
-          .hasMessageContaining("the TLS connection to");
-      assertThat(Await.failure(status(anonymous, server.endpoint())))
-          .hasMessageContaining(server.endpoint().toString());
-    }
+    GrpcServer server = server(files);
+    assertThat(Await.value(status(files, server.endpoint())).healthy()).isTrue();
+    assertThat(Await.failure(status(files, new Endpoint("localhost", server.endpoint().port()))))
+        .hasMessageContaining("the TLS connection to");
+    assertThat(Await.failure(status(anonymous, server.endpoint())))
+        .hasMessageContaining(server.endpoint().toString());
   }
 
   @Test
   void ed25519AuthorityAllowsMixedKeyTypes() throws Exception {
-    try (GrpcServer server = server(issue("node", ED25519, BOTH_ROLES))) {
-      TlsFiles client = issue("client", EC, BOTH_ROLES);
-      assertThat(Await.value(status(client, server.endpoint())).healthy()).isTrue();
-    }
+    GrpcServer server = server(issue("node", ED25519, BOTH_ROLES));
+    TlsFiles client = issue("client", EC, BOTH_ROLES);
+    assertThat(Await.value(status(client, server.endpoint())).healthy()).isTrue();
   }
 
   @ParameterizedTest
@@ -134,23 +114,21 @@ final class OpensslCertificatesTest {
   @ParameterizedTest
   @CsvSource({"extendedKeyUsage=serverAuth, clientAuth", "keyUsage=keyAgreement, digitalSignature"})
   void reportsMissingClientUsage(String extension, String missing) throws Exception {
-    try (GrpcServer server = server(issue("node", EC, BOTH_ROLES))) {
-      assertThat(Await.failure(status(issue("client", EC, extension), server.endpoint())))
-          .hasMessageContaining("client.pem cannot be used to connect to a replica")
-          .hasMessageEndingWith("key usage " + missing);
-    }
+    GrpcServer server = server(issue("node", EC, BOTH_ROLES));
+    assertThat(Await.failure(status(issue("client", EC, extension), server.endpoint())))
+        .hasMessageContaining("client.pem cannot be used to connect to a replica")
+        .hasMessageEndingWith("key usage " + missing);
   }
 
   @Test
   void serverWithoutServerAuthIsUnhealthy() throws Exception {
     TlsFiles files = issue("node", EC, "extendedKeyUsage=clientAuth");
-    try (GrpcServer server = server(files)) {
-      ReplicaReport report = server.withNetworkStatus(new EchoRequestHandler().report());
+    GrpcServer server = server(files);
+    ReplicaReport report = server.withNetworkStatus(new EchoRequestHandler().report());
 
-      assertThat(Await.failure(status(files, server.endpoint())))
-          .hasMessageContaining("the TLS connection to");
-      assertThat(report.healthy()).isFalse();
-      assertThat(report.health()).endsWith("Reissue it with the extended key usage serverAuth");
-    }
+    assertThat(Await.failure(status(files, server.endpoint())))
+        .hasMessageContaining("the TLS connection to");
+    assertThat(report.healthy()).isFalse();
+    assertThat(report.health()).endsWith("Reissue it with the extended key usage serverAuth");
   }
 }

@@ -64,7 +64,8 @@ final class PortLimitsTest {
             .hasMessageMatching("(RESOURCE_EXHAUSTED|UNKNOWN).*");
       }
       for (String method :
-          List.of("Client/Calls", "Client/CallsShared", "Peer/Exchange", "Peer/OvertakeShared")) {
+          List.of(
+              "Client/Calls", "Client/CallsShared", "Peer/ExchangeShared", "Peer/OvertakeShared")) {
         assertThatThrownBy(() -> send(client, "quorate.v1." + method, 3 << 20, "identity"))
             .as(method)
             .hasMessageStartingWith("CANCELLED"); // gRPC sends no reason after the headers.
@@ -72,7 +73,7 @@ final class PortLimitsTest {
       assertThatThrownBy(() -> send(client, "quorate.v1.Client/Calls", 1 << 20, "identity"))
           .as("a frame with the largest command is read")
           .hasMessageContaining("invalid checksum");
-      assertThatThrownBy(() -> send(client, "quorate.v1.Peer/Exchange", 1 << 20, "identity"))
+      assertThatThrownBy(() -> send(client, "quorate.v1.Peer/ExchangeShared", 1 << 20, "identity"))
           .as("a peer sends no command before its handshake")
           .hasMessageStartingWith("CANCELLED");
       PlainClient shop = client.with("authorization", "Bearer secret");

@@ -13,6 +13,7 @@ import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.session.KeepAliveCommand;
 import io.quorate.grpc.BearerToken;
+import io.quorate.grpc.TransportLimits;
 import io.quorate.grpc.client.ClientConfig;
 import io.quorate.grpc.client.GrpcGateway;
 import io.quorate.node.GroupConfig;
@@ -195,7 +196,7 @@ final class SessionOwnershipTest {
     var leader = cluster.node(cluster.awaitLeader());
     var token = new BearerToken(tokenFile(caller), false);
     var config =
-        new ClientConfig(leader.config().group(), null, token, ClientConfig.Limits.DEFAULT, false);
+        new ClientConfig(leader.config().group(), null, token, TransportLimits.DEFAULT, false);
     boolean renews = kind == CommandKind.KEEP_ALIVE;
     byte[] payload = renews ? KeepAliveCommand.encode(new long[] {0, session}, 2) : PUT;
     var reply = new Reply(new CompletableFuture<>());

@@ -2,22 +2,20 @@
 
 package io.quorate.grpc.codec;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.grpc.MethodDescriptor;
+import com.google.protobuf.MessageLite;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.log.Checksums;
 import io.quorate.core.port.MessageCodec.WireMessage;
-import io.quorate.grpc.proto.PeerHello;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Serializes the frames between replicas.
+ * Encodes and parses frames. The table shows those between replicas. Those of clients have the same
+ * first 8 bytes, followed by a handshake or a {@link RecordBatch}.
  *
  * <pre>
  * offset  bytes
@@ -36,33 +34,36 @@ import java.util.zip.CRC32C;
  * written directly from their backing arrays. Each is read into a new array of exactly the right
  * size, because that array then backs the entry.
  */
-final class PeerFrameMarshaller implements MethodDescriptor.Marshaller<PeerFrame> {
-  static final int HELLO = 1;
-  static final int MESSAGES = 2;
-  static final int CRC_AT = 4;
+public final class FrameCodec {
+  private static final int HELLO = 1;
+  private static final int MESSAGES = 2;
+  private static final int CRC_AT = 4;
   static final int PREFIX_BYTES = 8;
   private static final int TABLE_AT = 16;
 
-  @Override
-  public InputStream stream(PeerFrame frame) {
-    return switch (frame) {
-      case PeerFrame.Hello hello -> encodeHello(hello.hello().toByteArray());
-      case PeerFrame.Messages messages -> encodeMessages(messages.messages());
-      case PeerFrame.Malformed malformed ->
-          throw new IllegalArgumentException(
-              "cannot send a malformed frame: " + malformed.reason());
-    };
-  }
+  private FrameCodec() {}
 
-  static InputStream encodeHello(byte[] body) {
+  /** Encodes a handshake. */
+  public static FrameStream encodeHello(MessageLite hello) {
+    byte[] body = hello.toByteArray();
     byte[] frame = new byte[PREFIX_BYTES + body.length];
-    frame[0] = HELLO;
     System.arraycopy(body, 0, frame, PREFIX_BYTES, body.length);
-    Bytes.putInt(frame, CRC_AT, Checksums.crc32c(body));
-    return new FrameStream(new byte[][] {frame}, frame.length);
+    return withPrefix(HELLO, frame, frame.length);
   }
 
-  private static InputStream encodeMessages(List<WireMessage> messages) {
+  /** Encodes calls or responses, without copying them. */
+  public static FrameStream encodeRecords(RecordBatch records) {
+    return withPrefix(MESSAGES, records.bytes(), records.length());
+  }
+
+  private static FrameStream withPrefix(int kind, byte[] frame, int length) {
+    Bytes.putInt(frame, 0, kind);
+    Bytes.putInt(frame, CRC_AT, Checksums.crc32c(frame, PREFIX_BYTES, length - PREFIX_BYTES));
+    return FrameStream.of(frame, length);
+  }
+
+  /** Encodes protocol messages, without copying them. */
+  public static FrameStream encodeMessages(List<WireMessage> messages) {
     int tableBytes = 0;
     int headsBytes = 0;
     int attachments = 0;
@@ -100,61 +101,67 @@ final class PeerFrameMarshaller implements MethodDescriptor.Marshaller<PeerFrame
     return new FrameStream(parts, parts[parts.length - 1].length);
   }
 
-  @Override
-  public PeerFrame parse(InputStream in) {
-    try {
-      int total = in.available();
-      if (total < PREFIX_BYTES) {
-        return new PeerFrame.Malformed("a truncated frame of " + total + " bytes");
-      }
-      byte[] prefix = in.readNBytes(PREFIX_BYTES);
-      return switch (prefix[0]) {
-        case HELLO -> parseHello(prefix, in.readAllBytes());
-        case MESSAGES -> parseMessages(prefix, in);
-        default -> new PeerFrame.Malformed("a frame of unknown type " + prefix[0]);
-      };
-    } catch (IOException e) {
-      throw new UncheckedIOException("failed to read a buffered gRPC frame", e);
-    }
+  static Frame parseClient(InputStream in) throws IOException {
+    return parseWhole(readExactly(in, in.available()));
   }
 
-  private static PeerFrame parseHello(byte[] prefix, byte[] body) {
-    if (Bytes.getInt(prefix, CRC_AT) != Checksums.crc32c(body)) {
-      return new PeerFrame.Malformed("a handshake with an invalid checksum");
+  static Frame parsePeer(InputStream in) throws IOException {
+    byte[] prefix = in.readNBytes(PREFIX_BYTES);
+    if (prefix.length == PREFIX_BYTES && prefix[0] == MESSAGES) {
+      return parseMessages(prefix, in);
     }
-    try {
-      return new PeerFrame.Hello(PeerHello.parseFrom(body));
-    } catch (InvalidProtocolBufferException e) {
-      return new PeerFrame.Malformed("a malformed handshake: " + e.getMessage());
+    byte[] frame = Arrays.copyOf(prefix, prefix.length + in.available());
+    in.readNBytes(frame, prefix.length, frame.length - prefix.length);
+    return parseWhole(frame);
+  }
+
+  /** Parses a frame whose checksum covers all of its content. */
+  private static Frame parseWhole(byte[] frame) {
+    if (frame.length < PREFIX_BYTES) {
+      return new Frame.Malformed("a truncated frame of " + frame.length + " bytes");
     }
+    if (Bytes.getInt(frame, CRC_AT)
+        != Checksums.crc32c(frame, PREFIX_BYTES, frame.length - PREFIX_BYTES)) {
+      return new Frame.Malformed("a frame with an invalid checksum");
+    }
+    return switch (frame[0]) {
+      case HELLO -> new Frame.Hello(Arrays.copyOfRange(frame, PREFIX_BYTES, frame.length));
+      case MESSAGES -> {
+        RecordBatch records = RecordBatch.wrap(frame);
+        yield records.isWellFormed()
+            ? new Frame.Records(records)
+            : new Frame.Malformed("a frame with invalid record lengths");
+      }
+      default -> new Frame.Malformed("a frame of unknown type " + frame[0]);
+    };
   }
 
   /**
    * Reads bytes that are already available, copying them only once. {@code readNBytes(length)}
    * would copy large reads twice.
    */
-  static byte[] readExactly(InputStream in, int length) throws IOException {
+  private static byte[] readExactly(InputStream in, int length) throws IOException {
     byte[] bytes = new byte[length];
     int read = in.readNBytes(bytes, 0, length);
     return read == length ? bytes : Arrays.copyOf(bytes, read);
   }
 
-  private static PeerFrame parseMessages(byte[] prefix, InputStream in) throws IOException {
+  private static Frame parseMessages(byte[] prefix, InputStream in) throws IOException {
     byte[] sizes = in.readNBytes(8);
     if (sizes.length < 8) {
-      return new PeerFrame.Malformed("a frame with a truncated header");
+      return new Frame.Malformed("a frame with a truncated header");
     }
     int tableBytes = Bytes.getInt(sizes, 0);
     int headsBytes = Bytes.getInt(sizes, 4);
     if (tableBytes < 0 || headsBytes < 0 || (long) tableBytes + headsBytes > in.available()) {
-      return new PeerFrame.Malformed("a frame with invalid section lengths");
+      return new Frame.Malformed("a frame with invalid section lengths");
     }
     byte[] front = in.readNBytes(tableBytes + headsBytes);
     CRC32C crc = new CRC32C();
     crc.update(sizes);
     crc.update(front);
     if (Bytes.getInt(prefix, CRC_AT) != (int) crc.getValue()) {
-      return new PeerFrame.Malformed("a frame with an invalid checksum");
+      return new Frame.Malformed("a frame with an invalid checksum");
     }
     List<WireMessage> messages = new ArrayList<>();
     int head = tableBytes;
@@ -164,14 +171,14 @@ final class PeerFrameMarshaller implements MethodDescriptor.Marshaller<PeerFrame
       if (count < 0
           || headBytes > front.length - head
           || count > (tableBytes - at - 8) / Integer.BYTES) {
-        return new PeerFrame.Malformed("a frame with an invalid message table");
+        return new Frame.Malformed("a frame with an invalid message table");
       }
       at += 8;
       List<byte[]> attachments = new ArrayList<>(count);
       for (int i = 0; i < count; i++, at += 4) {
         int length = Bytes.getInt(front, at);
         if (length < 0 || length > in.available()) {
-          return new PeerFrame.Malformed("a frame with invalid attachment lengths");
+          return new Frame.Malformed("a frame with invalid attachment lengths");
         }
         attachments.add(readExactly(in, length));
       }
@@ -179,8 +186,8 @@ final class PeerFrameMarshaller implements MethodDescriptor.Marshaller<PeerFrame
       head += headBytes;
     }
     if (head != front.length || in.available() != 0) {
-      return new PeerFrame.Malformed("a frame with trailing bytes");
+      return new Frame.Malformed("a frame with trailing bytes");
     }
-    return new PeerFrame.Messages(messages);
+    return new Frame.Messages(messages);
   }
 }
