@@ -9,7 +9,7 @@ import io.quorate.core.group.LogSeal;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.RemoteLogManager.LogState;
-import io.quorate.node.backup.Waits;
+import io.quorate.node.client.Waits;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.settings.ConfigSource;
 import java.io.IOException;

@@ -19,7 +19,7 @@ import io.quorate.core.recovery.LostDiskRecovery;
 import io.quorate.core.runtime.SystemClock;
 import io.quorate.core.runtime.switching.BackendMetadata;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
-import io.quorate.node.backup.Waits;
+import io.quorate.node.client.Waits;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.SharedLog;
 import io.quorate.node.plugin.StartException;

@@ -13,7 +13,7 @@ import io.quorate.core.snapshot.SnapshotHeader;
 import io.quorate.node.backup.BackupProgress;
 import io.quorate.node.backup.CheckedContent;
 import io.quorate.node.backup.LentSnapshot;
-import io.quorate.node.backup.Waits;
+import io.quorate.node.client.Waits;
 import io.quorate.node.plugin.SharedLog;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;

@@ -9,7 +9,7 @@ import io.quorate.core.metrics.BackupHealth;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.node.backup.BackupManifest;
 import io.quorate.node.backup.BackupProgress;
-import io.quorate.node.backup.Waits;
+import io.quorate.node.client.Waits;
 import io.quorate.node.plugin.BackupStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -2,7 +2,7 @@
 
 package io.quorate.s3.request;
 
-import io.quorate.node.backup.Waits;
+import io.quorate.node.client.Waits;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

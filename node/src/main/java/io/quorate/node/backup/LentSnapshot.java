@@ -10,6 +10,7 @@ import io.quorate.core.snapshot.SnapshotDownloadInfo;
 import io.quorate.core.snapshot.SnapshotHeader;
 import io.quorate.core.snapshot.SnapshotInput;
 import io.quorate.node.client.AdminRequest;
+import io.quorate.node.client.Waits;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Duration;

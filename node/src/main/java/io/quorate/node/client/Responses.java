@@ -2,7 +2,6 @@
 
 package io.quorate.node.client;
 
-import io.quorate.node.backup.Waits;
 import io.quorate.node.plugin.Network.RemoteReplica;
 import java.io.IOException;
 import java.time.Duration;

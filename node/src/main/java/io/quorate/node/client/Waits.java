@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.node.backup;
+package io.quorate.node.client;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
