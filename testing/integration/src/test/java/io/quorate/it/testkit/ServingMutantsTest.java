@@ -34,6 +34,8 @@ class ServingMutantsTest implements MutantSuite {
             .failsSeeds(ServingMutantsTest::simulate, 1, 200, NO_PROGRESS),
         named("take a replica that restores a snapshot for one that can serve")
             .replace("ApplyActors", "shared.tasks.isRestoring()", "false")
+            // Otherwise it would count as lagging three seconds later.
+            .replace("ApplyActors", "shared.lag.isLagging()", "false")
             .failsSeeds(ServingMutantsTest::simulate, 1, 200, NO_PROGRESS),
         named("keep a leader that cannot serve")
             .replace("ServingMonitor", "handOverIfBetter(from, report, core, now, out);", "")
