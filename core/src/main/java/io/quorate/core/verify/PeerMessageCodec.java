@@ -7,6 +7,7 @@ import io.quorate.core.balance.LeaderBalanceMessage.Hold;
 import io.quorate.core.balance.LeaderBalanceMessage.Offer;
 import io.quorate.core.log.ByteReader;
 import io.quorate.core.log.ByteWriter;
+import io.quorate.core.log.Bytes;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.MessageCodec.MalformedMessage;
 import io.quorate.core.port.MessageCodec.WireMessage;
@@ -26,10 +27,13 @@ import java.util.List;
 
 /**
  * Encodes all messages between replicas. A message of the runtime, such as a {@link
- * VerificationMessage}, starts with a zero byte, with which no protobuf message of a backend
- * starts. One byte for its type and its fields follow.
+ * VerificationMessage}, starts with eight marker bytes, because a backend may use any encoding. One
+ * byte for its type and its fields follow.
  */
 public record PeerMessageCodec(MessageCodec backend) implements MessageCodec {
+  /** A zero byte, with which no protobuf message starts, and "runtime". */
+  private static final long MARKER = 0x65_6d_69_74_6e_75_72_00L;
+
   private enum Type {
     REQUEST,
     RESPONSE,
@@ -73,7 +77,7 @@ public record PeerMessageCodec(MessageCodec backend) implements MessageCodec {
   }
 
   private static ByteWriter start(Type type) {
-    return new ByteWriter().putByte(0).putByte(type.ordinal());
+    return new ByteWriter().putLong(MARKER).putByte(type.ordinal());
   }
 
   private static ByteWriter write(Type type, Request request) {
@@ -91,12 +95,12 @@ public record PeerMessageCodec(MessageCodec backend) implements MessageCodec {
   @Override
   public ProtocolMessage decode(WireMessage wire) throws MalformedMessage {
     byte[] head = wire.head();
-    if (head.length == 0 || head[0] != 0) {
+    if (head.length < Long.BYTES || Bytes.getLong(head, 0) != MARKER) {
       return backend.decode(wire);
     }
     try {
       var in = ByteReader.of(head, "the message");
-      var _ = in.skip(1);
+      var _ = in.skip(Long.BYTES);
       return read(in);
     } catch (IllegalArgumentException e) {
       throw new MalformedMessage(String.valueOf(e.getMessage()), e);

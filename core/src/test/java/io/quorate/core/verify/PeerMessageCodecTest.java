@@ -2,7 +2,6 @@
 
 package io.quorate.core.verify;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -37,7 +36,7 @@ final class PeerMessageCodecTest {
   private static final class BackendCodec implements MessageCodec {
     @Override
     public WireMessage encode(ProtocolMessage message) {
-      return new WireMessage("x".repeat(((Heartbeat) message).bytes()).getBytes(UTF_8), List.of());
+      return new WireMessage(new byte[((Heartbeat) message).bytes()], List.of());
     }
 
     @Override
@@ -68,14 +67,14 @@ final class PeerMessageCodecTest {
   @Test
   void pingWithAnUnknownHopIsMalformed() {
     WireMessage wire = codec.encode(PING);
-    wire.head()[2]++;
+    wire.head()[Long.BYTES + 1]++;
     assertThatThrownBy(() -> codec.decode(wire)).isInstanceOf(MalformedMessage.class);
   }
 
   @Test
   void truncatedResponseIsMalformed() {
     byte[] head = codec.encode(RESPONSE).head();
-    for (int size = 1; size < head.length; size++) {
+    for (int size = Long.BYTES; size < head.length; size++) {
       WireMessage truncated = new WireMessage(Arrays.copyOf(head, size), List.of());
       assertThatThrownBy(() -> codec.decode(truncated)).isInstanceOf(MalformedMessage.class);
     }
