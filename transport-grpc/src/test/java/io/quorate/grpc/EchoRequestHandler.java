@@ -11,7 +11,7 @@ import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.SnapshotRef;
-import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.LocalGateway;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.AdminCommand;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * A fake request handler that records and echoes requests. Tests can make it reject commands or
  * delay responses.
  */
-public final class EchoRequestHandler implements ReplicaDoor {
+public final class EchoRequestHandler implements LocalGateway {
   /** A received command. */
   public record Command(
       CommandKind kind, long session, long sequence, long acknowledgedBelow, byte[] payload) {}

@@ -2,7 +2,7 @@
 
 package io.quorate.grpc;
 
-import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.LocalGateway;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.grpc.TestConfig.Change;
 import io.quorate.grpc.client.GrpcGateway;
@@ -33,7 +33,7 @@ public final class TestNetwork {
     return own(GrpcServer.bind(new TestConfig().with(changes).server()));
   }
 
-  public GrpcServer serve(ReplicaDoor handler, Change... changes) {
+  public GrpcServer serve(LocalGateway handler, Change... changes) {
     GrpcServer server = bind(changes);
     server.serveClients(handler);
     return server;

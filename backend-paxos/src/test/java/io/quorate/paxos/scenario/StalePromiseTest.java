@@ -70,7 +70,7 @@ public final class StalePromiseTest {
     s.link(acceptor, leader).cut(); // Prevent the leader from learning of the promise.
     s.run(Duration.ofMillis(10));
     loseLogAndVote(acceptor);
-    s.link(acceptor, leader).mend();
+    s.link(acceptor, leader).repair();
     s.until(() -> status(proposer).role() == Role.FOLLOWER, TIMEOUT, "the attempt ends");
     s.link(proposer, leader).passKind("Prepare");
     s.run(Duration.ofMillis(100));

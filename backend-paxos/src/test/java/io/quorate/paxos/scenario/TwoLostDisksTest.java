@@ -68,14 +68,14 @@ public final class TwoLostDisksTest {
    */
   private void loseProposerDiskAfterItsElection(long ballot) {
     s.link(survivor, leader).cut();
-    s.link(proposer, survivor).mend();
+    s.link(proposer, survivor).repair();
     s.until(proposer::isLeader, TIMEOUT, "the proposer wins");
     s.run(Duration.ofMillis(5));
     assertThat(ballotOf(proposer)).isEqualTo(ballot);
 
     loseLogAndVote(proposer);
     s.link(survivor, proposer).cut();
-    s.link(proposer, acceptor).mend();
+    s.link(proposer, acceptor).repair();
     s.link(acceptor, leader).passKind("Nack");
     s.restart(proposer);
     s.run(Duration.ofMillis(500));

@@ -107,7 +107,7 @@ public final class LostVoteTest {
   }
 
   private void awaitRecovery(SimNode node, SimNode leader) {
-    s.link(node, leader).mend();
+    s.link(node, leader).repair();
     s.restart(node);
     s.run(Duration.ofMillis(10));
     s.until(() -> status(node).role() == Role.FOLLOWER, TIMEOUT, node.id() + " recovers");

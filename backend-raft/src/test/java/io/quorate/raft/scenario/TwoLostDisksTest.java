@@ -104,7 +104,7 @@ public final class TwoLostDisksTest {
 
     loseLogAndVote(candidate);
     s.link(survivor, candidate).cut();
-    s.link(candidate, voter).mend();
+    s.link(candidate, voter).repair();
     s.link(voter, leader).passKind("StaleTerm");
     s.restart(candidate);
     s.run(Duration.ofMillis(500));

@@ -309,7 +309,7 @@ public final class ReaderInterleavingsTest extends S3ScenarioTestBase {
     assertThat(reader.commitSlot()).isEqualTo(n);
     s.isolate(reader);
     Hold orphan = bucket().hold(sentBy(reader).and(slot(n + 1)), 1);
-    bucket().faults().mend(reader.id());
+    bucket().faults().repair(reader.id());
     s.until(orphan::holds, TIMEOUT, "the follower reads the next slot using its stale root");
     assertThat(orphan.caught().getFirst().key()).isEqualTo(keys().slot(1, n + 1));
     orphan.release();
@@ -323,8 +323,8 @@ public final class ReaderInterleavingsTest extends S3ScenarioTestBase {
   }
 
   private void healLink(SimNode one, SimNode other) {
-    s.cluster().network().link(one.id().value(), other.id().value()).mend();
-    s.cluster().network().link(other.id().value(), one.id().value()).mend();
+    s.cluster().network().link(one.id().value(), other.id().value()).repair();
+    s.cluster().network().link(other.id().value(), one.id().value()).repair();
   }
 
   /**

@@ -59,8 +59,8 @@ public final class DiskLossDuringReconfigurationTest extends VsrTestCluster {
 
     s.pause(joining);
     remaining.loseDisk();
-    s.link(remaining, leaving).mend();
-    s.link(leaving, remaining).mend();
+    s.link(remaining, leaving).repair();
+    s.link(leaving, remaining).repair();
     s.restart(remaining);
     s.run(Duration.ofMillis(280));
     healNetwork();

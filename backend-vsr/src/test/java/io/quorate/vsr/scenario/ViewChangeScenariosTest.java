@@ -318,8 +318,8 @@ public final class ViewChangeScenariosTest extends VsrTestCluster {
     // The next view starts without these ops, because the second replica never received them and
     // the old primary loses them.
     s.isolate(third);
-    s.link(old, second).mend();
-    s.link(second, old).mend();
+    s.link(old, second).repair();
+    s.link(second, old).repair();
     s.restart(old);
     assertThat(old.disk().lastSlot()).isLessThan(before + 5);
     assertThat(awaitNewLeader(old)).isSameAs(second);
@@ -361,7 +361,7 @@ public final class ViewChangeScenariosTest extends VsrTestCluster {
       s.isolate(second);
       s.crash(third);
       third.disk().heal();
-      s.link(old, third).mend();
+      s.link(old, third).repair();
       s.restart(third);
       Pending write = s.client(1).put(1, 11);
       s.run(Duration.ofMillis(400));

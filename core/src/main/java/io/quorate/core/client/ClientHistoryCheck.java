@@ -6,7 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.port.Gateway;
-import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.LocalGateway;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import org.jspecify.annotations.Nullable;
@@ -40,14 +40,14 @@ public final class ClientHistoryCheck {
   }
 
   private final NodeId self;
-  private final ReplicaDoor replica;
+  private final LocalGateway replica;
   private @Nullable GroupIdentity expected;
 
   /** Null once the replica has applied everything that the client has seen. */
   private @Nullable Position missing;
 
   /** Creates a check that accepts all calls until {@link #expect} is called. */
-  public ClientHistoryCheck(NodeId self, ReplicaDoor replica) {
+  public ClientHistoryCheck(NodeId self, LocalGateway replica) {
     this.self = self;
     this.replica = replica;
   }

@@ -7,7 +7,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.client.ReplicaConnector.Connection;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.port.Gateway;
-import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.LocalGateway;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ public final class MemberLocator implements GatewayDirectory {
 
   private static final long UNSET = Long.MIN_VALUE;
 
-  private record Local(NodeId node, ReplicaDoor gateway, MemberPoll poll) {}
+  private record Local(NodeId node, LocalGateway gateway, MemberPoll poll) {}
 
   private final GroupId group;
   private final ExpectedHistory expected;
@@ -69,7 +69,7 @@ public final class MemberLocator implements GatewayDirectory {
       ReplicaConnector connector,
       ExpectedHistory expected,
       @Nullable NodeId self,
-      @Nullable ReplicaDoor replica) {
+      @Nullable LocalGateway replica) {
     this.group = group;
     this.expected = expected;
     local =
@@ -104,7 +104,7 @@ public final class MemberLocator implements GatewayDirectory {
       ReplicaConnector connector,
       ExpectedHistory expected,
       NodeId self,
-      ReplicaDoor replica) {
+      LocalGateway replica) {
     var locator =
         new MemberLocator(
             group, members, MemberRoute.Source.CONFIGURED, connector, expected, self, replica);

@@ -9,7 +9,7 @@ import io.quorate.api.SessionOptions;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.ForwardingSink;
 import io.quorate.core.port.Gateway.ReplySink;
-import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.LocalGateway;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.session.Nonce;
@@ -33,11 +33,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record ProxyClient(
     LogClient client,
-    ReplicaDoor local,
+    LocalGateway local,
     Supplier<@Nullable NodeId> leader,
     String stateMachine,
     long commandBytesMax) {
-  /** A {@link ReplicaDoor} that also offers its transport a proxy. */
+  /** A {@link LocalGateway} that also offers its transport a proxy. */
   public interface Source {
     /** Returns the proxy, or null while the replica is starting. */
     @Nullable ProxyClient proxy();
@@ -82,7 +82,7 @@ public record ProxyClient(
   }
 
   /** Sends one read-only request to the local replica, without retries or a timeout. */
-  public CompletableFuture<Receipt> askLocal(BiConsumer<ReplicaDoor, ReplySink> request) {
+  public CompletableFuture<Receipt> askLocal(BiConsumer<LocalGateway, ReplySink> request) {
     var response = new CompletableFuture<Receipt>();
     request.accept(local, new FutureSink(response, this));
     local.flush();

@@ -94,7 +94,7 @@ public final class FaultySlots {
    * Marks a slot as being repaired. The caller must call {@code written()} when it submits the disk
    * write that contains the repair.
    */
-  public void mend(long slot) {
+  public void repair(long slot) {
     repairing.put(slot, Long.MAX_VALUE);
   }
 

@@ -36,7 +36,7 @@ public final class PendingRepairs {
       return false;
     }
     waiting.add(entry);
-    faulty.mend(entry.slot());
+    faulty.repair(entry.slot());
     return true;
   }
 

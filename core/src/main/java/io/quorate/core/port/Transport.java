@@ -52,12 +52,12 @@ public interface Transport extends AutoCloseable {
 
     /**
      * Called when the connection to an accepted peer has ended and will deliver no more messages.
-     * Must not block. It is followed by {@link #flush}, and later by {@link #parted}.
+     * Must not block. It is followed by {@link #flush}, and later by {@link #disconnected}.
      */
     default void lost(NodeId from) {}
 
     /** Called after the connection to an accepted peer has ended. May block on disk I/O. */
-    default void parted(NodeId from) {}
+    default void disconnected(NodeId from) {}
 
     /**
      * Called when the process of a {@linkplain Transport#isMonitored monitored} peer has missed its

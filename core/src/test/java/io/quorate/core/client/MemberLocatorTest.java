@@ -16,7 +16,7 @@ import io.quorate.core.group.GroupView;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.Part;
 import io.quorate.core.port.Gateway;
-import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.LocalGateway;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.AdminCommand;
@@ -642,7 +642,7 @@ final class MemberLocatorTest {
   }
 
   /** The connection to an address, and the replica that listens there. */
-  private final class Fake implements ReplicaConnector.Connection, ReplicaDoor {
+  private final class Fake implements ReplicaConnector.Connection, LocalGateway {
     private final String address;
 
     Fake(String address) {

@@ -91,7 +91,7 @@ sealed interface Command {
   record Guarded(String lock, UUID claim, long token, Write write) implements SinceVersion2 {}
 
   /**
-   * Writes an ephemeral entry and renews its owner. Returns the owner's generation.
+   * Writes an ephemeral entry and renews its owner. Returns the owner's incarnation.
    *
    * @param replaces whether to overwrite another writer's value
    */
@@ -106,7 +106,7 @@ sealed interface Command {
 
   /**
    * Renews all entries of an owner, and restores those that other writers have removed. Returns the
-   * owner's generation, or 0 if it has no entries. A late duplicate is harmless.
+   * owner's incarnation, or 0 if it has no entries. A late duplicate is harmless.
    */
   record RenewOwner(UUID owner) implements SinceVersion3 {}
 

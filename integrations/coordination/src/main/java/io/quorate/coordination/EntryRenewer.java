@@ -51,10 +51,10 @@ final class EntryRenewer implements GroupClient.Resource {
   /** The entries that the group may have. A closed one remains until its removal is confirmed. */
   private final Set<Entry> entries = new LinkedHashSet<>();
 
-  /** The entries whose latest state the current generation has not confirmed. */
+  /** The entries whose latest state the current incarnation has not confirmed. */
   private final Set<Entry> unconfirmed = new LinkedHashSet<>();
 
-  private long generation;
+  private long incarnation;
   private long created;
   private boolean renewing;
   private boolean failing;
@@ -126,7 +126,7 @@ final class EntryRenewer implements GroupClient.Resource {
     }
     boolean succeeded = !response.isCompletedExceptionally();
     if (succeeded && value != null) {
-      onGeneration(response.resultNow().result().number());
+      onIncarnation(response.resultNow().result().number());
     }
     if ((succeeded && value == null) || (entry.value == null && entry.pendingCalls == 0)) {
       entries.remove(entry);
@@ -144,9 +144,9 @@ final class EntryRenewer implements GroupClient.Resource {
         && failure.outcome() != ConsensusException.Outcome.INDETERMINATE);
   }
 
-  private synchronized void onGeneration(long reported) {
-    if (reported != generation) {
-      generation = reported;
+  private synchronized void onIncarnation(long reported) {
+    if (reported != incarnation) {
+      incarnation = reported;
       unconfirmed.addAll(entries);
     }
   }
@@ -169,7 +169,7 @@ final class EntryRenewer implements GroupClient.Resource {
         renewal,
         () -> {
           if (!renewal.isCompletedExceptionally()) {
-            onGeneration(renewal.resultNow().result().number());
+            onIncarnation(renewal.resultNow().result().number());
           }
           runtime.whenDone(all, () -> onRenewed(all));
         });

@@ -21,19 +21,19 @@ final class EphemeralOwners {
   /**
    * A client that has at least one entry.
    *
-   * @param generation the index of the command that added this owner. If a client sees another one,
+   * @param incarnation the index of the command that added this owner. If a client sees another one,
    *     the group has lost its entries
    * @param recovered whether a recovery may have reverted the entries
    * @param displaced the values of the entries that another write has replaced or removed
    */
   record Owner(
-      long generation,
+      long incarnation,
       boolean recovered,
       SequencedSet<EphemeralKey> entries,
       SequencedMap<EphemeralKey, byte[]> displaced) {
     Owner copy(boolean isRecovered) {
       return new Owner(
-          generation, isRecovered, new LinkedHashSet<>(entries), new LinkedHashMap<>(displaced));
+          incarnation, isRecovered, new LinkedHashSet<>(entries), new LinkedHashMap<>(displaced));
     }
   }
 
@@ -83,7 +83,7 @@ final class EphemeralOwners {
     } else if (!owned || !Arrays.equals(row.orElseThrow().value().bytes(), put.value())) {
       write(owner, entry, put.value(), context);
     }
-    return owner.generation();
+    return owner.incarnation();
   }
 
   void remove(EphemeralKey entry, ApplyContext context) {
@@ -112,7 +112,7 @@ final class EphemeralOwners {
             write(owner, entry, value, context);
           }
         });
-    return owner.generation();
+    return owner.incarnation();
   }
 
   void removeOwner(UUID id, ApplyContext context) {

@@ -305,15 +305,15 @@ class CoordinationStateMachineTest {
   @Test
   void entriesOfAnOwnerShareOneTimerAndOutliveAnOutage() throws IOException {
     context.upgrade(machine);
-    long generation = putEphemeral(1, "a", "ann", true);
-    assertThat(putEphemeral(1, "b", "ann", true)).isEqualTo(generation);
+    long incarnation = putEphemeral(1, "a", "ann", true);
+    assertThat(putEphemeral(1, "b", "ann", true)).isEqualTo(incarnation);
     assertThat(context.timers()).hasSize(1);
     restoreSnapshot();
     for (int outage = 0; outage < 20; outage++) {
       epochOffset++;
       context.pass(replica, Duration.ofSeconds(3));
     }
-    assertThat(apply(new Command.RenewOwner(id(1)))).isEqualTo(generation);
+    assertThat(apply(new Command.RenewOwner(id(1)))).isEqualTo(incarnation);
 
     context.pass(replica, Duration.ofSeconds(14));
     assertThat(entries()).containsOnlyKeys("a", "b");
@@ -321,7 +321,7 @@ class CoordinationStateMachineTest {
     assertThat(entries()).isEmpty();
     assertThat(context.timers()).isEmpty();
     assertThat(apply(new Command.RenewOwner(id(1)))).isZero();
-    assertThat(putEphemeral(1, "a", "ann", false)).isGreaterThan(generation);
+    assertThat(putEphemeral(1, "a", "ann", false)).isGreaterThan(incarnation);
   }
 
   @Test
@@ -360,14 +360,14 @@ class CoordinationStateMachineTest {
   @Test
   void writeAfterARecoveryRemovesTheRevertedEntries() {
     context.upgrade(machine);
-    long generation = putEphemeral(1, "closed after the backup", "ann", true);
+    long incarnation = putEphemeral(1, "closed after the backup", "ann", true);
     putEphemeral(1, "open", "ann", true);
     recover();
 
     long next = putEphemeral(1, "open", "ann", true);
 
     assertThat(entries()).containsOnlyKeys("open");
-    assertThat(next).isGreaterThan(generation);
+    assertThat(next).isGreaterThan(incarnation);
     assertThat(apply(new Command.RenewOwner(id(1)))).isEqualTo(next);
   }
 

@@ -95,7 +95,7 @@ final class SimulatedWorker {
               ? cluster.network().link(name, machine.value())
               : cluster.network().link(machine.value(), name);
       link.cut();
-      world.after(nanos, link::mend);
+      world.after(nanos, link::repair);
     }
   }
 

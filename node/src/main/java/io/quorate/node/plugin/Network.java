@@ -10,7 +10,7 @@ import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupPast;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.MessageCodec;
-import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.LocalGateway;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.port.Transport;
 import io.quorate.node.config.Endpoint;
@@ -75,7 +75,7 @@ public interface Network {
      * Starts serving remote clients. Until then, they must retry later or at another replica.
      * Wrapping {@code door} disables the plain gRPC services, whose calls would bypass the wrapper.
      */
-    void serve(ReplicaDoor door);
+    void serve(LocalGateway door);
 
     /**
      * Adds the network's counters and problems, such as an expired certificate, to the replica's
@@ -102,7 +102,7 @@ public interface Network {
    * The identity that a replica reports to clients.
    *
    * @param members the members known to the replica, with their configured addresses
-   * @param announced see {@link ReplicaDoor#announcedAddresses}
+   * @param announced see {@link LocalGateway#announcedAddresses}
    */
   record Introduction(
       GroupId group,

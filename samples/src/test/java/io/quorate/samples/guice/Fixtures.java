@@ -8,7 +8,7 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.api.typed.TypedLog;
 import io.quorate.core.port.LogStore;
-import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.LocalGateway;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.ProtocolMessage;
@@ -98,7 +98,7 @@ final class Fixtures {
     }
 
     @Override
-    public void serve(ReplicaDoor handler) {}
+    public void serve(LocalGateway handler) {}
 
     @Override
     public void stopServing() {}

@@ -7,7 +7,7 @@ import io.quorate.api.HostedGroup;
 import io.quorate.api.NodeId;
 import io.quorate.core.client.ExpectedHistory;
 import io.quorate.core.port.Gateway;
-import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.LocalGateway;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.port.Transport;
 import io.quorate.core.runtime.ReplicaLogger;
@@ -276,7 +276,7 @@ public final class GrpcNetwork implements Network {
     }
 
     @Override
-    public void serve(ReplicaDoor handler) {
+    public void serve(LocalGateway handler) {
       server.serveClients(handler);
     }
 

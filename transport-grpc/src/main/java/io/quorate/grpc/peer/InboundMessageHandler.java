@@ -89,7 +89,7 @@ final class InboundMessageHandler {
     ifOpen(replica -> {
       replica.lost(from);
       replica.flush();
-      handshakes.execute(() -> replica.parted(from));
+      handshakes.execute(() -> replica.disconnected(from));
     });
   }
 

@@ -16,7 +16,7 @@ import io.quorate.api.error.CommandTooLarge;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.port.Gateway.ReplySink;
-import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.LocalGateway;
 import io.quorate.core.runtime.SharedTimer;
 import io.quorate.grpc.ByteBudget;
 import io.quorate.grpc.EventLoops;
@@ -199,12 +199,12 @@ public final class PlainCall<Q extends MessageLite, R extends MessageLite>
   /**
    * Sends a request to the local replica, and repeats it while the replica is briefly unavailable.
    */
-  void askLocal(BiConsumer<ReplicaDoor, ReplySink> request, Consumer<Receipt> then) {
+  void askLocal(BiConsumer<LocalGateway, ReplySink> request, Consumer<Receipt> then) {
     askLocal(request, then, Deadline.after(LOCAL_RETRY_NANOS, TimeUnit.NANOSECONDS));
   }
 
   private void askLocal(
-      BiConsumer<ReplicaDoor, ReplySink> request, Consumer<Receipt> then, Deadline retryUntil) {
+      BiConsumer<LocalGateway, ReplySink> request, Consumer<Receipt> then, Deadline retryUntil) {
     checkAccess();
     CompletableFuture<Receipt> outcome = group.proxy().askLocal(request);
     Future<?> timeout =

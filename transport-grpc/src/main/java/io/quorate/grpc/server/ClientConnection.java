@@ -14,7 +14,7 @@ import io.quorate.core.log.CommandKind;
 import io.quorate.core.outbox.Settlement;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
-import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.LocalGateway;
 import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
@@ -87,7 +87,7 @@ final class ClientConnection extends FrameListener implements ReplySink, Session
 
   private final ServerConfig config;
   private final ClientService service;
-  private final ReplicaDoor handler;
+  private final LocalGateway handler;
   private final CallerIdentity caller;
   private final MessageStream<Frame> wire;
   private final RecordSender sender;
@@ -109,7 +109,7 @@ final class ClientConnection extends FrameListener implements ReplySink, Session
 
   ClientConnection(
       ClientService service,
-      ReplicaDoor handler,
+      LocalGateway handler,
       CallerIdentity caller,
       MessageStream<Frame> wire) {
     this.service = service;

@@ -6,7 +6,7 @@ import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupHistory;
-import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.LocalGateway;
 import io.quorate.grpc.access.AccessLevel;
 import io.quorate.grpc.access.CallerIdentity;
 import io.quorate.grpc.codec.Frame;
@@ -26,7 +26,7 @@ final class ClientService {
   final BackendSwitchAccessPolicy switchAccess = new BackendSwitchAccessPolicy();
   private final ClientMemory memory;
   private final Set<ClientConnection> connections = ConcurrentHashMap.newKeySet();
-  private volatile @Nullable ReplicaDoor handler;
+  private volatile @Nullable LocalGateway handler;
   private volatile Supplier<SortedMap<NodeId, Endpoint>> members;
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
   private volatile boolean closed;
@@ -51,7 +51,7 @@ final class ClientService {
   /** Returns the addresses that peers advertise, where they differ from {@link #members}. */
   SortedMap<NodeId, Endpoint> announcedAddresses() {
     SortedMap<NodeId, Endpoint> announced = new TreeMap<>();
-    ReplicaDoor replica = handler;
+    LocalGateway replica = handler;
     if (replica != null) {
       replica
           .announcedAddresses()
@@ -69,11 +69,11 @@ final class ClientService {
     return memory;
   }
 
-  void open(ReplicaDoor to) {
+  void open(LocalGateway to) {
     handler = to;
   }
 
-  @Nullable ReplicaDoor handler() {
+  @Nullable LocalGateway handler() {
     return handler;
   }
 
@@ -81,7 +81,7 @@ final class ClientService {
    * Returns the last known history of the replica, which may report none during a backend switch.
    */
   GroupHistory history() {
-    ReplicaDoor replica = handler;
+    LocalGateway replica = handler;
     GroupHistory latest = replica == null ? lastHistory : replica.history();
     if (latest.id().isKnown() && !latest.equals(lastHistory)) {
       lastHistory = latest;
@@ -121,7 +121,7 @@ final class ClientService {
   }
 
   void accept(MessageStream<Frame> stream, Metadata headers) {
-    ReplicaDoor to = handler;
+    LocalGateway to = handler;
     if (closed || to == null) {
       stream.close(
           ClientConnection.rejection(

@@ -8,7 +8,7 @@ import io.quorate.api.GroupId;
 import io.quorate.api.HostedGroup;
 import io.quorate.api.NodeId;
 import io.quorate.core.client.ProxyClient;
-import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.LocalGateway;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.grpc.ByteBudget;
 import io.quorate.grpc.ConnectionFailureReason;
@@ -125,17 +125,17 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   /** Starts accepting client connections. Call this only once. */
-  public void serveClients(ReplicaDoor handler) {
+  public void serveClients(LocalGateway handler) {
     clients.open(handler);
     port.expectedGroups().onStartEnded(config.group());
     services.servePlainCalls(() -> newPlainGroup(handler));
   }
 
-  private @Nullable PlainGroup newPlainGroup(ReplicaDoor handler) {
+  private @Nullable PlainGroup newPlainGroup(LocalGateway handler) {
     if (!(handler instanceof ProxyClient.Source source)) {
       throw Status.UNIMPLEMENTED
           .withDescription(
-              "the application wraps this replica's ReplicaDoor, which disables plain gRPC. Use the"
+              "the application wraps this replica's LocalGateway, which disables plain gRPC. Use the"
                   + " Java client")
           .asRuntimeException();
     }
@@ -187,7 +187,7 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   private HostedGroup summary() {
-    ReplicaDoor handler = clients.handler();
+    LocalGateway handler = clients.handler();
     return handler == null
         ? HostedGroup.starting(config.group(), config.self())
         : HostedGroup.of(withNetworkStatus(handler.report()));

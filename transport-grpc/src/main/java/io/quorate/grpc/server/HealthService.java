@@ -5,7 +5,7 @@ package io.quorate.grpc.server;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.quorate.core.client.ProxyClient;
-import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.LocalGateway;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.plain.PlainServices;
@@ -46,7 +46,7 @@ final class HealthService extends HealthGrpc.HealthImplBase {
   @Override
   public void check(HealthCheckRequest request, StreamObserver<HealthCheckResponse> reply) {
     String service = request.getService();
-    ReplicaDoor handler = clients.isOpen() ? clients.handler() : null;
+    LocalGateway handler = clients.isOpen() ? clients.handler() : null;
     ReplicaReport report = handler == null ? null : handler.report();
     boolean serves = report != null && report.canServe();
     if (ALWAYS_OFFERED.contains(service)) {

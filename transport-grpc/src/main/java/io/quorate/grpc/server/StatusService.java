@@ -11,7 +11,7 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.GroupPast;
-import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.LocalGateway;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
@@ -67,7 +67,7 @@ final class StatusService extends ReplicaGrpc.ReplicaImplBase {
 
   @Override
   public void status(StatusRequest request, StreamObserver<StatusReply> reply) {
-    ReplicaDoor handler = clients.handler();
+    LocalGateway handler = clients.handler();
     if (handler == null) {
       reply.onError(
           RefusalCodec.toStatus(
@@ -80,7 +80,7 @@ final class StatusService extends ReplicaGrpc.ReplicaImplBase {
 
   @Override
   public void members(MembersRequest request, StreamObserver<MembersReply> reply) {
-    ReplicaDoor handler = clients.handler();
+    LocalGateway handler = clients.handler();
     // Read this first, because the ancestors may become known in between.
     GroupPast past = handler == null ? GroupPast.UNKNOWN : handler.past();
     GroupHistory history = clients.history();

@@ -159,7 +159,7 @@ final class PeerListener implements Transport.Listener {
   }
 
   @Override
-  public void parted(NodeId from) {
+  public void disconnected(NodeId from) {
     members.onDisconnect(from);
   }
 

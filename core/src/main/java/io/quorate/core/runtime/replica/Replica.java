@@ -21,7 +21,7 @@ import io.quorate.core.port.Clock;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.LogStore.StorageFault;
-import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.LocalGateway;
 import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.Seat;
@@ -491,7 +491,7 @@ public final class Replica implements AutoCloseable {
   }
 
   /** Returns the gateway for local callers, which transports also serve to remote ones. */
-  public ReplicaDoor gateway() {
+  public LocalGateway gateway() {
     return requests;
   }
 

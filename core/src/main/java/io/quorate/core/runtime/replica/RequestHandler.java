@@ -15,7 +15,7 @@ import io.quorate.core.outbox.EffectPage;
 import io.quorate.core.outbox.OutboxQuery;
 import io.quorate.core.outbox.OutboxRunner;
 import io.quorate.core.port.Gateway.ReplySink;
-import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.LocalGateway;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.port.SubmitRequest;
@@ -35,7 +35,7 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The entry point for client requests. It routes each request to the thread that handles it. */
-final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
+final class RequestHandler implements LocalGateway, OutboxRunner.Replica {
   private static final byte[] EMPTY = {};
 
   private final CommandHandler commands;
@@ -110,7 +110,7 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
         case EVENTS -> watch(EventPage.Query.decode(question), sink, tag);
         case SNAPSHOTS -> snapshots.submit(SnapshotDownloadInfo.Query.decode(question), sink, tag);
         case MEMBERS -> shared.group.handleQuery(sink, tag);
-        case SWITCH, DESTROY -> ReplicaDoor.super.ask(subject, question, sink, tag);
+        case SWITCH, DESTROY -> LocalGateway.super.ask(subject, question, sink, tag);
         case ACCEPT -> health.acceptState(sink, tag);
         case UPGRADE -> {
           if (!rejectIfPresent(health.refusalIfUnavailable(), sink, tag)) {

@@ -16,7 +16,7 @@ import io.quorate.core.group.LogSeal;
 import io.quorate.core.lifecycle.LifecycleState;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.LogStore.StorageFault;
-import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.LocalGateway;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.port.SubmitRequest;
@@ -49,7 +49,7 @@ record BackendSwitchGateway(
     BackendSwitchValidator validator,
     BackendSwitchWorker worker,
     AtomicLong memberChanges)
-    implements ReplicaDoor, ProxyClient.Source {
+    implements LocalGateway, ProxyClient.Source {
   private static final Refusal OVERTAKEN =
       Refusal.of(RefusalCode.OVERLOADED, "another membership change came first; try again");
 

@@ -21,7 +21,7 @@ import io.quorate.core.port.Gateway;
 import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.ObjectStore;
-import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.LocalGateway;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.core.runtime.ReplicaLogger;
@@ -264,7 +264,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
   }
 
   /** Returns the gateway, which stays valid across switches. */
-  public ReplicaDoor gateway() {
+  public LocalGateway gateway() {
     return gateway;
   }
 

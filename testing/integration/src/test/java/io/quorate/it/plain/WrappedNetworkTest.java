@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.reflect.Reflection;
 import io.grpc.Status.Code;
 import io.quorate.api.GroupId;
-import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.LocalGateway;
 import io.quorate.core.port.Transport;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.config.Endpoint;
@@ -40,20 +40,20 @@ final class WrappedNetworkTest {
     try (var cluster =
             store(gateway ->
                 Reflection.newProxy(
-                    ReplicaDoor.class, (proxy, method, args) -> method.invoke(gateway, args)));
+                    LocalGateway.class, (proxy, method, args) -> method.invoke(gateway, args)));
         var client = PlainClient.to(cluster.start("n1"))) {
       assertStatus(Code.UNIMPLEMENTED, "wraps", () -> client.kv().put(put("a", "1")));
     }
   }
 
-  private LocalCluster store(UnaryOperator<ReplicaDoor> wrap) {
+  private LocalCluster store(UnaryOperator<LocalGateway> wrap) {
     return new LocalCluster(directory, "raft", 1)
         .withStarter(config ->
             QuorateNode.start(
                 config, new KvStateMachine(), disk -> disk, network -> new Wrapper(network, wrap)));
   }
 
-  private record Wrapper(Network network, UnaryOperator<ReplicaDoor> wrap) implements Network {
+  private record Wrapper(Network network, UnaryOperator<LocalGateway> wrap) implements Network {
     @Override
     public ReplicaEnd open(Place place) {
       ReplicaEnd end = network.open(place);
@@ -64,7 +64,7 @@ final class WrappedNetworkTest {
         }
 
         @Override
-        public void serve(ReplicaDoor gateway) {
+        public void serve(LocalGateway gateway) {
           end.serve(wrap.apply(gateway));
         }
 

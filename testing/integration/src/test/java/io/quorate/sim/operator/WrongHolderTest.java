@@ -59,8 +59,8 @@ final class WrongHolderTest extends OperatorFixture {
     startApart(old, lagging);
     assertThat(haveConnected(old, lagging)).isTrue();
     fleet.setPartitioned(lagging, false);
-    fleet.cluster().network().link(old.toString(), lagging.toString()).mend();
-    fleet.cluster().network().link(lagging.toString(), old.toString()).mend();
+    fleet.cluster().network().link(old.toString(), lagging.toString()).repair();
+    fleet.cluster().network().link(lagging.toString(), old.toString()).repair();
     admin.sleep(2 * Fleet.SECOND);
 
     assertThat(haveConnected(successor, lagging)).as("the successor is locked out").isTrue();

@@ -3,7 +3,7 @@
 package io.quorate.sim.cluster;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.LocalGateway;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.World;
@@ -152,7 +152,7 @@ public final class DeploymentTracker {
     world.after(CHECK_INTERVAL_NANOS, this::checkSuspensions);
   }
 
-  private void checkSuspension(ReplicaDoor replica) {
+  private void checkSuspension(LocalGateway replica) {
     ReplicaReport report = replica.report();
     String reason = report.suspension().orElse(null);
     if (reason != null && !isExpected.test(report.node(), reason)) {

@@ -13,7 +13,7 @@ import io.quorate.core.group.MemberAddresses;
 import io.quorate.core.lifecycle.StartRefusedException;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.LogStore.StorageFault;
-import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.LocalGateway;
 import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.sim.disk.SimLogStore;
 import io.quorate.sim.net.SimTransport;
@@ -289,7 +289,7 @@ final class NodeProcess {
     scheduler.reset();
   }
 
-  boolean dispatch(Consumer<ReplicaDoor> call) {
+  boolean dispatch(Consumer<LocalGateway> call) {
     ReplicaLifecycle running = replica;
     if (running == null) {
       return false;

@@ -8,7 +8,7 @@ import io.quorate.core.client.ExpectedHistory;
 import io.quorate.core.client.LogClient;
 import io.quorate.core.client.MemberLocator;
 import io.quorate.core.group.GroupIdentity;
-import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.LocalGateway;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -59,7 +59,7 @@ public final class SimClients {
    * with the process, so call it from {@link SimNode#ask}.
    */
   public static LogClient embedded(SimCluster cluster, SimNode node, ClientOptions options) {
-    ReplicaDoor replica = node.lifecycle().gateway();
+    LocalGateway replica = node.lifecycle().gateway();
     ExpectedHistory expected =
         node.isWaitingToJoin()
             ? ExpectedHistory.ofJoiningReplica(

@@ -14,7 +14,7 @@ import io.quorate.core.lifecycle.StartRefusedException;
 import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.LogStore.StorageFault;
-import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.LocalGateway;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.protocol.AdminCommand;
@@ -453,13 +453,13 @@ public final class SimNode implements SimActorHost.HostMachine {
   }
 
   /** Calls the replica directly, or defers the call during a pause. Returns false if it is down. */
-  public boolean ask(Consumer<ReplicaDoor> call) {
+  public boolean ask(Consumer<LocalGateway> call) {
     return process.dispatch(call);
   }
 
   /** Like {@link #ask}, but also flushes the request, as a client does. */
-  public boolean send(Consumer<ReplicaDoor> call) {
-    return ask(call.andThen(ReplicaDoor::flush));
+  public boolean send(Consumer<LocalGateway> call) {
+    return ask(call.andThen(LocalGateway::flush));
   }
 
   /** Submits an admin command and ignores the response. */

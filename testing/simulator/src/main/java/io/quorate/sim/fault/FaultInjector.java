@@ -185,7 +185,7 @@ public final class FaultInjector {
         cluster.network().link(targetName(fault.other()), targetName(fault.place())).heal();
       }
       case STORE_RECONNECT ->
-          forEachTarget(fault.place(), node -> requireBucket(fault).faults().mend(node.machine()));
+          forEachTarget(fault.place(), node -> requireBucket(fault).faults().repair(node.machine()));
       case STORE_LOSE_ANSWER -> requireBucket(fault).faults().loseNextAnswer();
       case HEAL -> heal();
       case OPERATE ->
@@ -343,7 +343,7 @@ public final class FaultInjector {
       case STORE_CUT -> {
         NodeId node = NodeId.of(targetName(fault.place()));
         faults.cut(node);
-        scheduleEnd(fault, () -> faults.mend(node));
+        scheduleEnd(fault, () -> faults.repair(node));
       }
       case STORE_SLOW -> {
         faults.slow(fault.place(), fault.amount());
@@ -465,7 +465,7 @@ public final class FaultInjector {
       }
     }
     links.forEach(Link::cut);
-    scheduleEnd(fault, () -> links.forEach(Link::mend));
+    scheduleEnd(fault, () -> links.forEach(Link::repair));
   }
 
   private void flap(Fault fault, long until) {
@@ -478,7 +478,7 @@ public final class FaultInjector {
     world.after(
         period,
         () -> {
-          links.forEach(Link::mend);
+          links.forEach(Link::repair);
           world.after(period, () -> flap(fault, until));
         });
   }

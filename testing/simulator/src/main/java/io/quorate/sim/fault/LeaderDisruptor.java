@@ -118,7 +118,7 @@ final class LeaderDisruptor {
   private void cut(SimNode from, SimNode to) {
     Link link = link(from, to);
     link.cut();
-    undo.add(link::mend);
+    undo.add(link::repair);
   }
 
   private void stall(SimNode from, SimNode to) {

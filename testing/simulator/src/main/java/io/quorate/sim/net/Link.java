@@ -49,13 +49,13 @@ public final class Link {
     this.profile = profile;
   }
 
-  /** Drops all messages until {@link #mend} is called. */
+  /** Drops all messages until {@link #repair} is called. */
   public void cut() {
     cuts++;
   }
 
   /** Undoes one call to {@link #cut}. */
-  public void mend() {
+  public void repair() {
     cuts = Math.max(0, cuts - 1);
   }
 

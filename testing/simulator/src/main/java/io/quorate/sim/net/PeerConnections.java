@@ -283,7 +283,7 @@ public final class PeerConnections {
     if (isOpen()) {
       listener().lost(peer);
       listener().flush();
-      listener().parted(peer);
+      listener().disconnected(peer);
     }
   }
 

@@ -72,13 +72,13 @@ public final class StoreFaults {
     return fullFaults > 0;
   }
 
-  /** Disconnects a replica from the store until a matching call to {@link #mend}. */
+  /** Disconnects a replica from the store until a matching call to {@link #repair}. */
   public void cut(NodeId node) {
     cut.merge(node, 1, Integer::sum);
   }
 
   /** Undoes one call to {@code cut}. */
-  public void mend(NodeId node) {
+  public void repair(NodeId node) {
     cut.computeIfPresent(node, (n, count) -> count == 1 ? null : count - 1);
   }
 

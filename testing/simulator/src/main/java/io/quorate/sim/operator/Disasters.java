@@ -89,7 +89,7 @@ final class Disasters {
     List<Link> cut = fleet.isPartitioned(survivor) ? tokens.isolateWithWriter(survivor) : List.of();
     admin.sleep(random.between(SECOND / 10, 3 * SECOND));
     long second = loseGroup(random, /* mayBeBehind= */ true);
-    cut.forEach(Link::mend);
+    cut.forEach(Link::repair);
     fleet.setPartitioned(survivor, false);
     tools.forceMembers(survivor, inventory.backend, second);
     inventory.beginHistory();

@@ -147,7 +147,7 @@ final class Fleet implements AutoCloseable {
 
   /** Cuts the links across the partition, which is necessary again after the network was healed. */
   void applyPartition() {
-    cut.forEach(Link::mend);
+    cut.forEach(Link::repair);
     cut.clear();
     for (SimNode from : files.keySet()) {
       for (SimNode to : files.keySet()) {

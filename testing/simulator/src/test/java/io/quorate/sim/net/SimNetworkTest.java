@@ -79,9 +79,9 @@ final class SimNetworkTest {
     Link link = network.link("a", "b");
     link.cut();
     link.cut();
-    link.mend();
+    link.repair();
     network.send(A, B, frame("lost"));
-    link.mend();
+    link.repair();
     network.send(A, B, frame("through"));
     world.runUntil(1_000_000_000);
     assertThat(arrived).containsExactly("through");

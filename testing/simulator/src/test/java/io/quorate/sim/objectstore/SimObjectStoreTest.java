@@ -213,7 +213,7 @@ final class SimObjectStoreTest {
         .submit(new Get("nothing", null), TIMEOUT, other::add);
     run(SECOND / 10);
     assertThat(other).containsExactly(new Absent());
-    bucket.faults().mend(N1);
+    bucket.faults().repair(N1);
     assertThat(sendAndWait(new Get("nothing", null))).isEqualTo(new Absent());
   }
 

@@ -11,7 +11,7 @@ import io.quorate.core.session.Nonce;
 import java.util.Map;
 
 /** The in-process gateway of a replica, which transports expose to remote clients. */
-public interface ReplicaDoor extends Gateway {
+public interface LocalGateway extends Gateway {
 
   /**
    * Flushes buffered requests like {@link #flush}, but may also process them on the calling
