@@ -38,13 +38,13 @@
     <module>api</module>
     <module>core</module>
     <module>node</module>
-    <module>testing/simulator</module>
-    <module>testing/contracts</module>
+    <module>testing/testkit</module>
+    <module>testing/sim</module>
     <module>backend-raft</module>
     <module>backend-vsr</module>
     <module>backend-paxos</module>
     <module>backend-s3</module>
-    <module>testing/s3-server</module>
+    <module>testing/s3-endpoint</module>
     <module>transport-grpc</module>
     <module>integrations/coordination</module>
     <module>integrations/kv</module>

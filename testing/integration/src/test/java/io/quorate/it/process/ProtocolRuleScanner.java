@@ -138,7 +138,7 @@ final class ProtocolRuleScanner {
         && (method == null
             || sources.entrySet().stream()
                 .filter(each ->
-                    each.getKey().endsWith(file) || each.getKey().startsWith("testing/contracts/"))
+                    each.getKey().endsWith(file) || each.getKey().startsWith("testing/sim/"))
                 .anyMatch(each -> each.getValue().contains("void " + method + "(")));
   }
 }

@@ -31,7 +31,7 @@
 
   <build>
     <plugins>
-      <!-- testing/contracts needs the test jar in the compile phase; see its pom for the reason.
+      <!-- testing/sim needs the test jar in the compile phase; see its pom for the reason.
            -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -43,7 +43,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- testing/contracts runs its suites on the toy protocol of these tests. -->
+      <!-- testing/sim runs its suites on the toy protocol of these tests. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
