@@ -2,6 +2,7 @@
 
 package io.quorate.core.client;
 
+import io.quorate.core.protocol.RefusalCode;
 import io.quorate.api.error.Closed;
 import io.quorate.api.error.CommandTooLarge;
 import io.quorate.api.error.ConsensusException;
@@ -73,6 +74,9 @@ public final class ClientErrorMapper {
 
   /** Returns the exception for a request that one particular replica has refused. */
   public static ConsensusException ofAdmin(Refusal refusal) {
+    if (refusal.code() == RefusalCode.OVERLOADED) {
+      return new Overloaded(refusal.text(), Duration.ofMillis(100));
+    }
     return refusal.code().isNotReady() ? readRefused(refusal) : ofCommand(refusal);
   }
 

@@ -163,7 +163,7 @@ final class RetryingCall<T> extends PendingCall<T> implements ReplySink, ClientT
         dueNanos = nowNanos + scheduler.attemptTimeoutNanos();
       }
       if (nowNanos < dueNanos) {
-        return Math.min(dueNanos, deadlineNanos);
+        return Math.min(dueNanos, nextCheckNanos(nowNanos));
       }
       dueNanos = ClientTimer.NEVER;
       timedOut = inFlight;
@@ -174,7 +174,12 @@ final class RetryingCall<T> extends PendingCall<T> implements ReplySink, ClientT
     } else {
       send(nowNanos);
     }
-    return deadlineNanos;
+    return nextCheckNanos(nowNanos);
+  }
+
+  /** A cancelled call gives up its place in the queue only when it runs. */
+  private long nextCheckNanos(long nowNanos) {
+    return Math.min(deadlineNanos, nowNanos + scheduler.attemptTimeoutNanos());
   }
 
   /**
