@@ -2,7 +2,6 @@
 
 package io.quorate.core.client;
 
-import io.quorate.core.protocol.RefusalCode;
 import io.quorate.api.error.Closed;
 import io.quorate.api.error.CommandTooLarge;
 import io.quorate.api.error.ConsensusException;
@@ -15,6 +14,7 @@ import io.quorate.api.error.ResultDropped;
 import io.quorate.api.error.SessionExpired;
 import io.quorate.api.error.TooManySessions;
 import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.session.FailureText;
 import java.time.Duration;
 

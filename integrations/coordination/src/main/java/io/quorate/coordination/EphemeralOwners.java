@@ -21,8 +21,8 @@ final class EphemeralOwners {
   /**
    * A client that has at least one entry.
    *
-   * @param incarnation the index of the command that added this owner. If a client sees another one,
-   *     the group has lost its entries
+   * @param incarnation the index of the command that added this owner. If a client sees another
+   *     one, the group has lost its entries
    * @param recovered whether a recovery may have reverted the entries
    * @param displaced the values of the entries that another write has replaced or removed
    */

@@ -135,8 +135,8 @@ public final class GrpcServer implements AutoCloseable {
     if (!(handler instanceof ProxyClient.Source source)) {
       throw Status.UNIMPLEMENTED
           .withDescription(
-              "the application wraps this replica's LocalGateway, which disables plain gRPC. Use the"
-                  + " Java client")
+              "the application wraps this replica's LocalGateway, which disables plain gRPC. Use"
+                  + " the Java client")
           .asRuntimeException();
     }
     ProxyClient proxy = source.proxy();

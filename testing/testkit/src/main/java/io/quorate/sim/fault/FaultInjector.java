@@ -185,7 +185,8 @@ public final class FaultInjector {
         cluster.network().link(targetName(fault.other()), targetName(fault.place())).heal();
       }
       case STORE_RECONNECT ->
-          forEachTarget(fault.place(), node -> requireBucket(fault).faults().repair(node.machine()));
+          forEachTarget(
+              fault.place(), node -> requireBucket(fault).faults().repair(node.machine()));
       case STORE_LOSE_ANSWER -> requireBucket(fault).faults().loseNextAnswer();
       case HEAL -> heal();
       case OPERATE ->

@@ -186,9 +186,7 @@ final class RandomOperator {
       if (usesObjectStore()
           || inventory.voters().size() >= 3
           || !inventory.voters().contains(member)) {
-        // A voter that a switch has skipped counts as failed until it is recorded.
-        admin.awaitCaughtUp(
-            inventory.intact().stream().filter(inventory.unrecorded::containsKey).toList());
+        admin.awaitCaughtUp(inventory.intact().stream().filter(this::delaysMoves).toList());
         String address = addressFor(member.id());
         boolean early = random.chance(0.3);
         trace(early ? "moves and starts" : "moves", member + " to " + address);
@@ -547,6 +545,17 @@ final class RandomOperator {
     }
     inventory.intact().forEach(machine -> fleet.setFile(machine, inventory.currentFile()));
     return inventory.intact();
+  }
+
+  /**
+   * A voter that a switch has skipped counts as failed until it is recorded. A member that has
+   * missed a switch to S3 learns of it only from a peer at an address that it knows.
+   */
+  private boolean delaysMoves(SimNode member) {
+    return inventory.unrecorded.containsKey(member)
+        || (usesObjectStore()
+            && inventory.intact().stream()
+                .anyMatch(other -> Replicas.generation(other) > Replicas.generation(member)));
   }
 
   private boolean usesObjectStore() {
