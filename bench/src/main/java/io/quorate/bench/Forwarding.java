@@ -48,7 +48,10 @@ public final class Forwarding {
   public static <T, R> T mapResult(
       Class<T> type, T target, String name, Class<R> result, UnaryOperator<R> mapping) {
     return intercept(
-        type, target, name, (_, original) -> mapping.apply(result.cast(original.call())));
+        type,
+        target,
+        name,
+        (_, original) -> mapping.apply(result.cast(Objects.requireNonNull(original.call()))));
   }
 
   private static @Nullable Object invoke(Object target, Method method, Object[] arguments)

@@ -119,7 +119,7 @@ public final class LogClient implements ReplicatedLog, LayoutAware, Actor {
 
   /** Converts a timeout to nanoseconds, capped to avoid overflow. Throws if it is not positive. */
   static long nanosOf(Duration timeout) {
-    if (!timeout.isPositive()) {
+    if (timeout.isNegative() || timeout.isZero()) {
       throw new IllegalArgumentException("the call timeout must be positive, was " + timeout);
     }
     return toCappedNanos(timeout);
