@@ -50,7 +50,7 @@ class MainTest {
     String config = new LocalCluster(directory, "raft", 1).config();
     String[] args = {"--config", config, "serve", "--node", "n1", "--print-config"};
 
-    assertThat(CommandResult.of(args).out()).contains("group = orders");
+    assertThat(CommandResult.of((Object[]) args).out()).contains("group = orders");
   }
 
   @Test

@@ -55,7 +55,7 @@ final class InputOutputTest {
   }
 
   private static CommandResult run(String command) {
-    return CommandResult.of(arguments(command));
+    return CommandResult.of((Object[]) arguments(command));
   }
 
   private static CommandResult run(String command, PrintStream out, Destination destination) {

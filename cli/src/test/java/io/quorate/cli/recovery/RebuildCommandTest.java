@@ -186,7 +186,7 @@ class RebuildCommandTest extends GroupFixture {
   }
 
   private CommandResult attempt(String... options) {
-    return run("admin rebuild --to-prefix new --yes", options);
+    return run("admin rebuild --to-prefix new --yes", (Object[]) options);
   }
 
   private String rebuild(String... options) {

@@ -32,7 +32,7 @@ class RecoverCommandTest extends GroupFixture {
   }
 
   private CommandResult recover(String... options) {
-    return run("recover --lost-disk --node n1", options);
+    return run("recover --lost-disk --node n1", (Object[]) options);
   }
 
   @ParameterizedTest

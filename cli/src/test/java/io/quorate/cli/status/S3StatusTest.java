@@ -57,7 +57,7 @@ class S3StatusTest extends GroupFixture {
         .contains("n1    " + address)
         .contains("members join when they start and leave when they stop");
     String[] add = {"admin", "add", "n2=127.0.0.1:7102", "--connect", address};
-    CommandResult refused = CommandResult.of(add);
+    CommandResult refused = CommandResult.of((Object[]) add);
     assertThat(refused.code()).isNotZero();
     assertThat(refused.err()).contains("To add a replica, start it; to remove a replica, stop it");
     group.stop("n1");
