@@ -191,7 +191,7 @@ class ProgressMutantsTest implements MutantSuite {
                 "renewedReportKeepsEntriesAway",
                 "the end of the log on the full disk"),
         named("publish events before the group has an id")
-            .replace("CommandHandler", "identity.proposeIfNone();", "")
+            .replace("CommandHandler", "shared.identity.proposeIfNone();", "")
             .failsTest(
                 RecreatedGroupTest.class,
                 "groupGetsItsIdBeforeItsFirstCommand",

@@ -44,7 +44,7 @@ public final class DivergenceMutants {
             .replace("apply.SnapshotWriter", "!verifier.allows(work.capture.lastIndex())", "false")
             .failsTest(test, "aDivergedReplicaWritesNoSnapshot", "snapshot"),
         SourceMutant.named("do not persist a detected divergence")
-            .replace("ResultVerifier", "file.save(checker.checkpointOf(outvoted));", "")
+            .replace("ResultVerifier", "setup.file.save(checker.checkpointOf(outvoted));", "")
             .failsTest(test, "divergedReplicaHaltsAgainAfterPeersDiscardResult", "halts"),
         SourceMutant.named("declare a replica diverged without a majority")
             .replace("MajorityResultChecker", "voters.quorumHolds(others::contains)", "true")
