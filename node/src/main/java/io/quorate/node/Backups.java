@@ -10,6 +10,7 @@ import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.port.SnapshotStore;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.snapshot.SnapshotHeader;
 import io.quorate.core.snapshot.SnapshotInput;
@@ -87,7 +88,7 @@ public final class Backups {
   /** Performs a dry run of {@link #take}. */
   public Intent intend(QuorateClient client, String to) throws IOException {
     Location location = locate(to);
-    try (BackupStore store = location.place().open()) {
+    try (BackupStore store = location.place().open(ProcessResources.SHARED)) {
       requireAbsent(store, location.name());
       ReplicaReport from = BackupSnapshotRequester.of(client).candidates().getFirst();
       SnapshotRef newest = from.snapshot();
@@ -112,7 +113,7 @@ public final class Backups {
   public BackupManifest take(QuorateClient client, String to, BackupProgress progress)
       throws IOException {
     Location location = locate(to);
-    try (BackupStore store = location.place().open()) {
+    try (BackupStore store = location.place().open(ProcessResources.SHARED)) {
       return take(client, GroupIdentity.UNKNOWN, store, location.name(), progress);
     }
   }

@@ -12,6 +12,7 @@ import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.apply.RocksDigest;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.lifecycle.Bootstrap;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.snapshot.SnapshotInterval;
 import io.quorate.node.config.ConfigDocument;
 import io.quorate.node.config.ConfigSection;
@@ -164,7 +165,7 @@ final class ConfigReader {
     ConfigReader reader = new ConfigReader(ConfigFactory.empty());
     Module storage = reader.readStorage();
     reader.throwIfInvalid();
-    return ReplicaPlugins.instance(StorageEngine.class, storage);
+    return ReplicaPlugins.instance(StorageEngine.class, storage, ProcessResources.SHARED);
   }
 
   private void throwIfInvalid() {

@@ -155,7 +155,11 @@ public record GroupDestruction(List<NodeId> destroyed, SortedMap<NodeId, String>
   /** Destroys the group to which a stopped replica on this machine belongs. */
   public static GroupDestruction ofReplica(QuorateConfig config, Confirmation confirmation)
       throws IOException {
-    ReplicaPlugins plugins = ReplicaPlugins.of(config);
+    return ofReplica(config, ReplicaPlugins.of(config), confirmation);
+  }
+
+  static GroupDestruction ofReplica(
+      QuorateConfig config, ReplicaPlugins plugins, Confirmation confirmation) throws IOException {
     var eraser = new ReplicaEraser(config, plugins);
     if (eraser.isPartlyErased()) {
       confirmation.require(GroupIdentity.UNKNOWN);

@@ -172,21 +172,17 @@ public final class NodeBuilder {
       QuorateRuntime defaultRuntime,
       UnaryOperator<StorageEngine> storageDecorator,
       UnaryOperator<Network> networkDecorator) {
-    ReplicaPlugins configured = ReplicaPlugins.of(config);
+    QuorateRuntime chosen = Objects.requireNonNullElse(runtime, defaultRuntime);
+    ReplicaPlugins configured = ReplicaPlugins.of(config, chosen.resources());
     ReplicaPlugins plugins =
         configured.with(
             configured.backend(),
             storageDecorator.apply(configured.storage()),
             configured.objects(),
             networkDecorator.apply(configured.network()));
-    ApplicationComponents application = application();
+    ApplicationComponents application = application(chosen);
     QuorateNode node =
-        new QuorateNode(
-            config,
-            plugins,
-            new SystemClock(),
-            Objects.requireNonNullElse(runtime, defaultRuntime),
-            () -> application);
+        new QuorateNode(config, plugins, new SystemClock(), chosen, () -> application);
     node.start();
     return node;
   }
@@ -195,10 +191,10 @@ public final class NodeBuilder {
     return config;
   }
 
-  ApplicationComponents application() {
+  ApplicationComponents application(QuorateRuntime chosen) {
     return new ApplicationComponents(
         stateMachine,
-        new ThreadPoolEffectExecutor(effects),
+        new ThreadPoolEffectExecutor(chosen.resources(), effects),
         new RoleNotifier.Callbacks(listeners, leaderTasks),
         tracer);
   }

@@ -121,7 +121,8 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     this.stateMachine = stateMachine;
     this.storedBackend = storedBackend;
     this.files = files;
-    connections = new BackendSwitchConnections(config.group(), plugins.network());
+    connections =
+        new BackendSwitchConnections(config.group(), plugins.network(), plugins.resources());
   }
 
   /** Opens and locks the data directory. */

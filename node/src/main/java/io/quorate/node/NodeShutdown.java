@@ -3,6 +3,7 @@
 package io.quorate.node;
 
 import io.quorate.core.runtime.ProcessResource;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.runtime.ReplicaContext;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.SharedTimer;
@@ -19,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 
 /** Runs the steps of a shutdown that can hang on a disk, and limits the caller's wait for them. */
-record NodeShutdown(QuorateConfig config, ReplicaContext context) {
+record NodeShutdown(QuorateConfig config, ReplicaContext context, ProcessResources resources) {
   private static final ProcessResource<ExecutorService> THREADS =
       ProcessResource.cached("quorate-close");
 
@@ -71,9 +72,10 @@ record NodeShutdown(QuorateConfig config, ReplicaContext context) {
     }
   }
 
-  private static boolean await(CompletableFuture<Boolean> closed, Duration timeout) {
+  private boolean await(CompletableFuture<Boolean> closed, Duration timeout) {
     CompletableFuture<Boolean> outcome = closed.copy();
-    Future<?> timer = SharedTimer.get().schedule(timeout.toNanos(), () -> outcome.complete(false));
+    Future<?> timer =
+        SharedTimer.of(resources).schedule(timeout.toNanos(), () -> outcome.complete(false));
     try {
       return outcome.join();
     } catch (CompletionException e) {
@@ -94,8 +96,8 @@ record NodeShutdown(QuorateConfig config, ReplicaContext context) {
   /** Runs a blocking step on another thread. */
   void executeLater(Runnable step) {
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
-    THREADS
-        .get()
+    resources
+        .get(THREADS)
         .execute(() -> {
           ThreadPools.setContext("quorate-close", loader);
           context.run(step);

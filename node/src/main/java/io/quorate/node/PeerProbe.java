@@ -74,7 +74,8 @@ final class PeerProbe implements StartupProbe {
     // Send both queries concurrently, so that an unreachable peer causes only one timeout.
     CompletableFuture<Optional<BackendSwitchStatus>> switched =
         CompletableFuture.supplyAsync(
-                () -> Optional.ofNullable(findLatestSwitch(destroyed)), THREADS.get())
+                () -> Optional.ofNullable(findLatestSwitch(destroyed)),
+                plugins.resources().get(THREADS))
             .exceptionally(failure -> Optional.empty());
     SortedMap<NodeId, Introduction> running =
         queryAll(
@@ -146,7 +147,7 @@ final class PeerProbe implements StartupProbe {
 
   /** Returns a running member, or null if none responds. */
   static @Nullable NodeId findRunningMember(QuorateConfig config) {
-    Network network = QuorateClient.network(config.groupConfig().transport());
+    Network network = ReplicaPlugins.of(config).network();
     NavigableMap<NodeId, Introduction> responses =
         queryAll(
             config,
@@ -158,7 +159,7 @@ final class PeerProbe implements StartupProbe {
 
   /** Returns true if the named replica of the group responds at an address. */
   static boolean isRunning(QuorateConfig config, NodeId node, Endpoint address) {
-    Network network = QuorateClient.network(config.groupConfig().transport());
+    Network network = ReplicaPlugins.of(config).network();
     try (RemoteReplica replica = network.connect(config.group(), address)) {
       return Waits.on(replica.introduction(PROBE_TIMEOUT.toNanos()), RESPONSE_TIMEOUT)
           .node()

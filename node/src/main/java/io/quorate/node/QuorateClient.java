@@ -20,6 +20,7 @@ import io.quorate.core.port.Clock;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.runtime.CallbackExecutor;
 import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.runtime.SharedTimer;
 import io.quorate.core.runtime.SystemClock;
@@ -104,13 +105,13 @@ public final class QuorateClient implements AutoCloseable {
             group.group(),
             NetworkConnector.toText(group.members()),
             group.pinsAddresses(),
-            new NetworkConnector(group.group(), network, resources),
+            new NetworkConnector(group.group(), network),
             expected);
     this.log =
         LogClient.start(
             directory,
             clock,
-            resources.call(() -> new ThreadHost(clock)),
+            new ThreadHost(resources, clock),
             options.ownedBy(resources),
             new SecureRandom(),
             new JvmClientPlatform(resources));
@@ -133,7 +134,7 @@ public final class QuorateClient implements AutoCloseable {
   public static QuorateClient connect(
       GroupConfig group, ClientSettings settings, QuorateRuntime runtime) {
     return new QuorateClient(
-        group, network(group.transport()), new SystemClock(), runtime, settings.options());
+        group, network(group.transport(), runtime), new SystemClock(), runtime, settings.options());
   }
 
   /**
@@ -165,7 +166,7 @@ public final class QuorateClient implements AutoCloseable {
       List<Endpoint> endpoints, Map<String, String> connections, ClientSettings settings) {
     ClientOptions options = settings.options();
     ConfigReader.Connections given = ConfigReader.readConnections(connections);
-    Network network = network(given.transport());
+    Network network = network(given.transport(), QuorateRuntime.shared());
     Duration share = options.timeout().dividedBy(3);
     Duration timeout = share.compareTo(DISCOVERY_TIMEOUT_MIN) < 0 ? DISCOVERY_TIMEOUT_MIN : share;
     DiscoveredGroup found = DiscoveredGroup.at(endpoints, given, network, timeout);
@@ -194,8 +195,8 @@ public final class QuorateClient implements AutoCloseable {
     group
         .members()
         .forEach((node, address) -> {
-          RemoteReplica named = resources.call(() -> network.connect(group.group(), address));
-          RemoteReplica any = resources.call(() -> network.connect(null, address));
+          RemoteReplica named = network.connect(group.group(), address);
+          RemoteReplica any = network.connect(null, address);
           asked.addAll(List.of(named, any));
           // Several groups may share the port. Ask which one runs there only if ours does not.
           long deadlineNanos = System.nanoTime() + GROUP_CHECK_TIMEOUT.toNanos();
@@ -233,8 +234,8 @@ public final class QuorateClient implements AutoCloseable {
     }
   }
 
-  static Network network(Module transport) {
-    return ReplicaPlugins.instance(Network.class, transport);
+  static Network network(Module transport, QuorateRuntime runtime) {
+    return ReplicaPlugins.instance(Network.class, transport, runtime.resources());
   }
 
   /** Returns the replicated log. Closing it closes this client. */
@@ -325,7 +326,7 @@ public final class QuorateClient implements AutoCloseable {
 
   /** Returns a replica's committed configuration as SPI types. Prefer {@link GroupAdmin#voters}. */
   public CompletableFuture<GroupView> group(NodeId replica) {
-    return AdminRequest.MEMBERS.sendTo(remote(replica).gateway());
+    return AdminRequest.MEMBERS.sendTo(remote(replica).gateway(), CallbackExecutor.of(resources));
   }
 
   /**
@@ -353,8 +354,7 @@ public final class QuorateClient implements AutoCloseable {
    *     time
    */
   public CompletableFuture<ReplicaReport> report(NodeId node, Duration timeout) {
-    ResponseFuture<ReplicaReport> response =
-        new ResponseFuture<>(ClientOptions.DEFAULT.callbacks());
+    ResponseFuture<ReplicaReport> response = new ResponseFuture<>(CallbackExecutor.of(resources));
     RemoteReplica replica = remote(node);
     CompletableFuture<ReplicaReport> first = replica.report(timeout.toNanos());
     var _ =
@@ -404,9 +404,9 @@ public final class QuorateClient implements AutoCloseable {
 
   private static CompletableFuture<List<HostedGroup>> listGroups(
       Endpoint address, Module transport, Duration timeout) {
-    RemoteReplica host = network(transport).connect(null, address);
+    RemoteReplica host = network(transport, QuorateRuntime.shared()).connect(null, address);
     return host.groups(timeout.toNanos())
-        .whenCompleteAsync((groups, failure) -> host.close(), ClientOptions.DEFAULT.callbacks())
+        .whenCompleteAsync((groups, failure) -> host.close(), CallbackExecutor.SHARED)
         .thenApply(groups -> groups.stream().sorted().toList());
   }
 
@@ -429,7 +429,8 @@ public final class QuorateClient implements AutoCloseable {
   private CompletableFuture<Void> call(NodeId node, AdminCommand command) {
     var _ = remote(node);
     return learnGroupId(ID_LOOKUPS_MAX)
-        .thenCompose(_ -> AdminRequest.of(command).sendTo(gateway(node)));
+        .thenCompose(
+            _ -> AdminRequest.of(command).sendTo(gateway(node), CallbackExecutor.of(resources)));
   }
 
   /** A new group gets its id just after its first election, and no call is served without it. */
@@ -440,15 +441,12 @@ public final class QuorateClient implements AutoCloseable {
     return directory
         .discoverMembers(GROUP_CHECK_TIMEOUT.toNanos())
         .thenCompose(_ -> pause())
-        .thenComposeAsync(_ -> learnGroupId(lookupsLeft - 1), ClientOptions.DEFAULT.callbacks());
+        .thenComposeAsync(_ -> learnGroupId(lookupsLeft - 1), CallbackExecutor.of(resources));
   }
 
   private CompletableFuture<Boolean> pause() {
     var ended = new CompletableFuture<Boolean>();
-    var _ =
-        resources
-            .call(SharedTimer::get)
-            .schedule(ID_LOOKUP_PAUSE_NANOS, () -> ended.complete(true));
+    var _ = SharedTimer.of(resources).schedule(ID_LOOKUP_PAUSE_NANOS, () -> ended.complete(true));
     return ended;
   }
 

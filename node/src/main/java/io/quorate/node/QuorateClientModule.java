@@ -58,13 +58,15 @@ public final class QuorateClientModule extends PrivateModule {
 
   @Override
   protected void configure() {
+    Provider<Injector> injector = getProvider(Injector.class);
     keys.expose(binder(), Network.class)
-        .toProvider(() -> QuorateClient.network(group.transport()))
+        .toProvider(
+            () -> QuorateClient.network(group.transport(), QuorateRuntime.boundIn(injector.get())))
         .in(Scopes.SINGLETON);
     keys.expose(binder(), Clock.class).toInstance(new SystemClock());
 
     Provider<Network> network = getProvider(keys.of(Network.class));
-    Provider<Injector> injector = getProvider(Injector.class);
+
     Provider<Clock> clock = getProvider(keys.of(Clock.class));
     keys.expose(binder(), QuorateClient.class)
         .toProvider(() ->

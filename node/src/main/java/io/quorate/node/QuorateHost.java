@@ -230,17 +230,15 @@ public final class QuorateHost implements AutoCloseable {
    */
   public SortedMap<NodeId, String> destroy(QuorateConfig config) {
     runtime.requireOpen();
-    return runtime.resources().call(() -> destroyGroup(config));
-  }
-
-  private SortedMap<NodeId, String> destroyGroup(QuorateConfig config) {
     GroupId group = config.group();
     lock(group);
     try {
       QuorateNode node = nodeOf(config);
       if (node == null || !GroupDestruction.awaitGroupId(node)) {
         remove(group);
-        return GroupDestruction.ofReplica(config, _ -> {}).remaining();
+        return GroupDestruction.ofReplica(
+                config, ReplicaPlugins.of(config, runtime.resources()), _ -> {})
+            .remaining();
       }
       GroupDestruction result = GroupDestruction.ofNode(node);
       remove(group);
@@ -264,7 +262,7 @@ public final class QuorateHost implements AutoCloseable {
 
   private void delete(QuorateConfig config, boolean force) {
     GroupId group = config.group();
-    ReplicaPlugins plugins = ReplicaPlugins.of(config);
+    ReplicaPlugins plugins = ReplicaPlugins.of(config, runtime.resources());
     lock(group);
     try {
       QuorateNode node = nodeOf(config);
@@ -311,11 +309,8 @@ public final class QuorateHost implements AutoCloseable {
     try {
       if (members.containsKey(config.node())) {
         unlist =
-            runtime
-                .resources()
-                .call(() ->
-                    QuorateClient.network(config.groupConfig().transport())
-                        .listStopped(status, members));
+            QuorateClient.network(config.groupConfig().transport(), runtime)
+                .listStopped(status, members);
       }
     } catch (ConfigurationException ignored) {
       // The access rules cannot be read any more, so only local callers may see the group.

@@ -57,6 +57,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -131,7 +132,7 @@ public final class QuorateNode implements AutoCloseable {
     this.runtime = runtime;
     this.application = application;
     this.context = ReplicaContext.of(config.group(), config.node());
-    this.shutdown = new NodeShutdown(config, context);
+    this.shutdown = new NodeShutdown(config, context, runtime.resources());
     this.destroyer = newDestroyer();
     this.logger = ReplicaLogger.of(QuorateNode.class, context);
   }
@@ -187,14 +188,14 @@ public final class QuorateNode implements AutoCloseable {
       throw new IllegalStateException(config.node() + " is already started");
     }
     runtime.register(this);
-    runtime.resources().run(context.wrap(this::startReplica));
+    context.run(this::startReplica);
   }
 
   private void startReplica() {
     config.warnings().forEach(logger::warn);
     ApplicationComponents app = application.get();
     RoleNotifier.Callbacks roles = withBackups(app.roles());
-    ActorHost host = new ThreadHost(clock, context);
+    ActorHost host = new ThreadHost(runtime.resources(), clock, context);
     ReplicaObserver observer = new LoggingObserver(config.group(), config.node());
     RoleNotifier watch = new RoleNotifier(roles, observer, halted::complete);
     ConsensusMetrics metrics = new ConsensusMetrics(backups);
@@ -224,7 +225,7 @@ public final class QuorateNode implements AutoCloseable {
               ReadinessCheck.of(replica),
               watch,
               new HashSet<>());
-      watch.start(replica::awaitReplica, NonClosingLog.of(log));
+      watch.start(replica::awaitReplica, NonClosingLog.of(log), runtime.resources());
     } catch (StorageFault e) {
       throw StoppedReplica.unusable(config.dataDirectory(), e);
     } catch (FatalApplyException e) {
@@ -307,7 +308,7 @@ public final class QuorateNode implements AutoCloseable {
         MemberLocator.embedded(
             config.group(),
             NetworkConnector.toText(environment().addresses()),
-            new NetworkConnector(config.group(), plugins.network(), runtime.resources()),
+            new NetworkConnector(config.group(), plugins.network()),
             expected,
             config.node(),
             replica.gateway()),
@@ -494,7 +495,7 @@ public final class QuorateNode implements AutoCloseable {
     Objects.requireNonNull(listener, "listener");
     var _ =
         halted
-            .thenAcceptAsync(listener, CallbackExecutor.of(runtime.resources()))
+            .thenAcceptAsync(listener, callbacks())
             .exceptionally(failure -> {
               logger.warn("a halt listener threw an exception", failure);
               return null;
@@ -516,7 +517,7 @@ public final class QuorateNode implements AutoCloseable {
    */
   public CompletableFuture<Void> transferLeadership(Optional<NodeId> target) {
     return AdminRequest.of(new AdminCommand.TransferLeadership(target.orElse(null)))
-        .sendTo(requireRunning().replica().gateway());
+        .sendTo(requireRunning().replica().gateway(), callbacks());
   }
 
   /** Triggers a snapshot on this replica. The future completes when the snapshot is durable. */
@@ -524,7 +525,8 @@ public final class QuorateNode implements AutoCloseable {
     RunningReplica present = requireRunning();
     return present
         .log()
-        .unlessReentrant(() -> AdminRequest.TAKE_SNAPSHOT.sendTo(present.replica().gateway()));
+        .unlessReentrant(
+            () -> AdminRequest.TAKE_SNAPSHOT.sendTo(present.replica().gateway(), callbacks()));
   }
 
   /**
@@ -547,7 +549,7 @@ public final class QuorateNode implements AutoCloseable {
   }
 
   private void runToStop(Runnable steps) {
-    runtime.resources().run(() -> FileDescriptors.withoutWaiting(config.dataDirectory(), steps));
+    FileDescriptors.withoutWaiting(config.dataDirectory(), steps);
   }
 
   private void shutDown(RunningReplica stopping) {
@@ -615,5 +617,9 @@ public final class QuorateNode implements AutoCloseable {
       throw new Closed("replica " + config.node() + " is not running");
     }
     return present;
+  }
+
+  private Executor callbacks() {
+    return CallbackExecutor.of(runtime.resources());
   }
 }

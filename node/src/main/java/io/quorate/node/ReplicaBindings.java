@@ -69,10 +69,12 @@ final class ReplicaBindings extends PrivateModule {
     Provider<QuorateConfig> config =
         bindPrivately(
             QuorateConfig.class, () -> BackendModule.read(injector.get(), keys, configReader));
-    Provider<ReplicaPlugins> plugins = bindPlugins(config);
+    Provider<QuorateRuntime> runtime =
+        bindPrivately(QuorateRuntime.class, () -> QuorateRuntime.boundIn(injector.get()));
+    Provider<ReplicaPlugins> plugins = bindPlugins(config, runtime);
     Provider<StateMachine> machine = stateMachine.bind(binder(), "state machine");
     Provider<QuorateNode> node = getProvider(keys.of(QuorateNode.class));
-    Provider<ApplicationComponents> application = bindApplication(config, machine, node);
+    Provider<ApplicationComponents> application = bindApplication(config, runtime, machine, node);
     Provider<Clock> clock = bindsTypedLogAndClock ? bindClock() : SystemClock::new;
 
     // The node resolves the application's components only when it starts, so handlers, listeners
@@ -80,11 +82,7 @@ final class ReplicaBindings extends PrivateModule {
     keys.expose(binder(), QuorateNode.class)
         .toProvider(() ->
             new QuorateNode(
-                config.get(),
-                plugins.get(),
-                clock.get(),
-                QuorateRuntime.boundIn(injector.get()),
-                application::get))
+                config.get(), plugins.get(), clock.get(), runtime.get(), application::get))
         .asEagerSingleton();
 
     keys.expose(binder(), ReplicatedLog.class)
@@ -106,9 +104,11 @@ final class ReplicaBindings extends PrivateModule {
    * Binds each configured component to its own key, and returns a provider of the components with
    * overrides applied.
    */
-  private Provider<ReplicaPlugins> bindPlugins(Provider<QuorateConfig> config) {
+  private Provider<ReplicaPlugins> bindPlugins(
+      Provider<QuorateConfig> config, Provider<QuorateRuntime> runtime) {
     Provider<ReplicaPlugins> configured =
-        bindPrivately(ReplicaPlugins.class, () -> ReplicaPlugins.of(config.get()));
+        bindPrivately(
+            ReplicaPlugins.class, () -> ReplicaPlugins.of(config.get(), runtime.get().resources()));
     keys.expose(binder(), Backend.class).toProvider(() -> configured.get().backend());
     keys.expose(binder(), StorageEngine.class).toProvider(() -> configured.get().storage());
     keys.expose(binder(), ObjectStorage.class).toProvider(() -> configured.get().objects());
@@ -131,7 +131,10 @@ final class ReplicaBindings extends PrivateModule {
   }
 
   private Provider<ApplicationComponents> bindApplication(
-      Provider<QuorateConfig> config, Provider<StateMachine> machine, Provider<QuorateNode> node) {
+      Provider<QuorateConfig> config,
+      Provider<QuorateRuntime> runtime,
+      Provider<StateMachine> machine,
+      Provider<QuorateNode> node) {
     keys.expose(binder(), StateMachineRegistration.class)
         .toProvider(() -> new StateMachineRegistration(config.get(), machine.get()))
         .in(Scopes.SINGLETON);
@@ -149,7 +152,7 @@ final class ReplicaBindings extends PrivateModule {
           owner.get().requireExclusive(injector.get());
           NodeBuilder builder = QuorateNode.builder(config.get(), machine.get());
           bound.forEach(extension -> extension.accept(builder, node));
-          return builder.application();
+          return builder.application(runtime.get());
         })
         .asEagerSingleton();
     return getProvider(privateKey(ApplicationComponents.class));

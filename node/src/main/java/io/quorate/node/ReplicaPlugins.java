@@ -14,6 +14,7 @@ import io.quorate.core.lifecycle.StartupPolicy;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.RemoteLogManager;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.ObjectStorage;
@@ -27,13 +28,19 @@ import org.jspecify.annotations.Nullable;
  * The replica components that the configuration selects. Creating them opens no files or ports.
  *
  * @param log the backend's log in an object store, or null if it has none
+ * @param resources the runtime in which the components work
  */
 record ReplicaPlugins(
     Backend backend,
     StorageEngine storage,
     ObjectStorage objects,
     Network network,
-    @Nullable SharedLog log) {
+    @Nullable SharedLog log,
+    ProcessResources resources) {
+  /** Creates the components for a tool, which works in the shared runtime. */
+  static ReplicaPlugins of(QuorateConfig config) {
+    return of(config, ProcessResources.SHARED);
+  }
 
   /**
    * Creates the components in a separate injector, so that the bindings of plugins never conflict
@@ -41,7 +48,7 @@ record ReplicaPlugins(
    *
    * @throws ConfigurationException if a plugin lacks a required binding
    */
-  static ReplicaPlugins of(QuorateConfig config) {
+  static ReplicaPlugins of(QuorateConfig config, ProcessResources resources) {
     Injector injector;
     try {
       injector =
@@ -53,6 +60,7 @@ record ReplicaPlugins(
                 // together.
                 Stream.of(Backend.class, StorageEngine.class, Network.class)
                     .forEach(binder::getProvider);
+                binder.bind(ProcessResources.class).toInstance(resources);
                 config.plugins().forEach(binder::install);
               });
     } catch (CreationException e) {
@@ -69,7 +77,8 @@ record ReplicaPlugins(
         injector.getInstance(Network.class),
         injector.getExistingBinding(Key.get(SharedLog.class)) == null
             ? null
-            : injector.getInstance(SharedLog.class));
+            : injector.getInstance(SharedLog.class),
+        resources);
   }
 
   /** Opens and locks the replica's data directory, which must belong to the named backend. */
@@ -90,7 +99,8 @@ record ReplicaPlugins(
         storage,
         objects.equals(this.objects) ? objects : new ApplicationObjectStorage(objects),
         network,
-        log);
+        log,
+        resources);
   }
 
   /** Returns the log of a backend in its object store, or null if the backend uses disks. */
@@ -101,14 +111,14 @@ record ReplicaPlugins(
 
   /** Returns the components for another backend. They keep the application's overrides. */
   ReplicaPlugins afterSwitch(QuorateConfig effective) {
-    ReplicaPlugins next = of(effective);
+    ReplicaPlugins next = of(effective, resources);
     // The override stands for the configured store, so it does not replace another bucket.
     boolean overridden =
         objects instanceof ApplicationObjectStorage
             && next.log != null
             && (log == null || log.storeName().equals(next.log.storeName()));
     return new ReplicaPlugins(
-        next.backend, storage, overridden ? objects : next.objects, network, next.log);
+        next.backend, storage, overridden ? objects : next.objects, network, next.log, resources);
   }
 
   /** Returns the replica's log in its object store, or null. Does not contact the store. */
@@ -128,8 +138,9 @@ record ReplicaPlugins(
   }
 
   /** Creates the component that a single plugin binds. */
-  static <T> T instance(Class<T> type, Module plugin) {
-    return Guice.createInjector(Stage.PRODUCTION, new ExplicitBindingsModule(), plugin)
+  static <T> T instance(Class<T> type, Module plugin, ProcessResources resources) {
+    Module runtime = binder -> binder.bind(ProcessResources.class).toInstance(resources);
+    return Guice.createInjector(Stage.PRODUCTION, new ExplicitBindingsModule(), runtime, plugin)
         .getInstance(type);
   }
 

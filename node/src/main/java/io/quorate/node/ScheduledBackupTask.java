@@ -99,7 +99,7 @@ final class ScheduledBackupTask implements Lead.Duty {
       // Retry shortly. The group id is not known until the first leader has committed it.
       return GROUP_ID_POLL_INTERVAL;
     }
-    try (BackupStore store = schedule.location().open()) {
+    try (BackupStore store = schedule.location().open(runtime.resources())) {
       Instant now = Instant.now();
       NavigableMap<Instant, String> complete = listComplete(store, now);
       Instant newest = complete.isEmpty() ? Instant.EPOCH : complete.lastKey();

@@ -2,6 +2,7 @@
 
 package io.quorate.node;
 
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.snapshot.CorruptSnapshot;
 import io.quorate.core.snapshot.SnapshotHeader;
 import io.quorate.core.snapshot.SnapshotInput;
@@ -32,7 +33,7 @@ record StoredBackup(
   }
 
   static StoredBackup find(BackupPlugin.Place place, String name) throws IOException {
-    try (BackupStore store = place.open()) {
+    try (BackupStore store = place.open(ProcessResources.SHARED)) {
       String address = store.describe(name);
       byte[] manifest = store.manifest(name);
       if (manifest == null) {
@@ -44,7 +45,7 @@ record StoredBackup(
 
   /** Opens the content without checking it against the manifest. */
   InputStream open() throws IOException {
-    BackupStore store = place.open();
+    BackupStore store = place.open(ProcessResources.SHARED);
     try {
       return new BufferedInputStream(store.content(name), BUFFER_BYTES) {
         @Override

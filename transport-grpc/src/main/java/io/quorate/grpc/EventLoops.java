@@ -60,6 +60,7 @@ public final class EventLoops {
 
   private final CongestionDetector congestion = new CongestionDetector();
   private final boolean usesHeap = HeapAllocator.isNeeded();
+  private final ProcessResources resources;
   private final EventLoopGroup group;
   private final Class<? extends Channel> channelType;
   private final Class<? extends ServerChannel> serverChannelType;
@@ -67,9 +68,10 @@ public final class EventLoops {
   // Use deprecated Netty APIs, because their replacements require Netty 4.2, which gRPC bundles
   // only since version 1.83.
   @SuppressWarnings("deprecation")
-  private EventLoops(int threads) {
-    ThreadFactory factory =
-        ProcessResources.current().own(new DefaultThreadFactory("quorate-grpc", true));
+  private EventLoops(ProcessResources resources) {
+    this.resources = resources;
+    int threads = Math.clamp(resources.processors() / 2, 2, 4);
+    ThreadFactory factory = resources.own(new DefaultThreadFactory("quorate-grpc", true));
     if (!usesHeap && Epoll.isAvailable()) {
       group = new EpollEventLoopGroup(threads, factory);
       channelType = EpollSocketChannel.class;
@@ -81,9 +83,14 @@ public final class EventLoops {
     }
   }
 
-  /** Returns the loops of the current owner. */
-  public static EventLoops get() {
-    return INSTANCE.get();
+  /** Returns the loops of an owner. */
+  public static EventLoops of(ProcessResources owner) {
+    return owner.get(INSTANCE);
+  }
+
+  /** Returns the owner of these loops, which also has the threads for work that may block. */
+  public ProcessResources resources() {
+    return resources;
   }
 
   /**
@@ -212,7 +219,7 @@ public final class EventLoops {
   }
 
   /** Sets Netty's native library properties first, because Netty reads them only once. */
-  private static EventLoops create() {
+  private static EventLoops create(ProcessResources owner) {
     if (!canLoadNativeWithoutWarning()) {
       // Keep Netty from loading its native libraries, which would trigger JVM warnings.
       setIfAbsent(SHADED + "transport.noNative");
@@ -230,8 +237,7 @@ public final class EventLoops {
           !(entry.getThrown() instanceof Http2Exception e
               && e.error() == Http2Error.STREAM_CLOSED));
     }
-    int processors = ProcessResources.current().processors();
-    return new EventLoops(Math.clamp(processors / 2, 2, 4));
+    return new EventLoops(owner);
   }
 
   private static void setIfAbsent(String property) {

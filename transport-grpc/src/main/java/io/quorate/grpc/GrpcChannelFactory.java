@@ -64,6 +64,7 @@ public final class GrpcChannelFactory {
    * @param messageBytesMax the maximum inbound message size
    */
   public static void open(
+      EventLoops loops,
       Endpoint endpoint,
       int attempt,
       @Nullable TlsFiles tls,
@@ -71,12 +72,12 @@ public final class GrpcChannelFactory {
       int messageBytesMax,
       Consumer<ManagedChannel> onOpened,
       Consumer<Status> onFailure) {
-    EventLoopGroup loop = EventLoops.get().currentOrAll();
+    EventLoopGroup loop = loops.currentOrAll();
     Consumer<ChannelCredentials> work =
         credentials -> {
           InetSocketAddress address = resolve(endpoint, attempt);
           ManagedChannel channel =
-              createChannel(loop, endpoint, address, credentials, token, messageBytesMax);
+              createChannel(loops, loop, endpoint, address, credentials, token, messageBytesMax);
           try {
             onOpened.accept(channel);
           } catch (RuntimeException | Error e) {
@@ -85,11 +86,14 @@ public final class GrpcChannelFactory {
           }
         };
     boolean blocks = token != null || needsDns(endpoint.host());
-    Executor executor = blocks ? THREADS.get() : tls == null ? Runnable::run : loop;
+    Executor executor =
+        blocks ? loops.resources().get(THREADS) : tls == null ? Runnable::run : loop;
     var _ =
         CompletableFuture.completedFuture(InsecureChannelCredentials.create())
             .thenCompose(plain ->
-                tls == null ? CompletableFuture.completedFuture(plain) : tls.channelCredentials())
+                tls == null
+                    ? CompletableFuture.completedFuture(plain)
+                    : tls.channelCredentials(loops.resources()))
             .thenAcceptAsync(work, executor)
             .whenComplete((_, failure) -> {
               if (failure != null) {
@@ -111,13 +115,14 @@ public final class GrpcChannelFactory {
   }
 
   private static ManagedChannel createChannel(
+      EventLoops loops,
       EventLoopGroup loop,
       Endpoint endpoint,
       InetSocketAddress address,
       ChannelCredentials credentials,
       @Nullable BearerToken token,
       int messageBytesMax) {
-    EventLoops loops = EventLoops.get();
+
     boolean tls = !(credentials instanceof InsecureChannelCredentials);
     NettyChannelBuilder builder =
         NettyChannelBuilder.forAddress(address, credentials)

@@ -13,6 +13,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.ReflectiveChannelFactory;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.quorate.core.runtime.ProcessResource;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.runtime.ThreadPools;
 import java.net.SocketAddress;
 import java.util.HashSet;
@@ -49,7 +50,7 @@ public final class InboundConnections extends ServerTransportFilter {
   private static final long WARN_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final long ACCEPT_RETRY_MILLIS = 100;
   private static final ProcessResource<Executor> WORKER =
-      new ProcessResource<>(() -> ThreadPools.bounded("quorate-connections", 1));
+      new ProcessResource<>(owner -> ThreadPools.bounded(owner, "quorate-connections", 1));
   private static final InboundConnections PROCESS = new InboundConnections();
 
   private record Addresses(@Nullable SocketAddress local, @Nullable SocketAddress remote) {}
@@ -76,17 +77,16 @@ public final class InboundConnections extends ServerTransportFilter {
   private InboundConnections() {}
 
   /** Applies the limit to a server, and sets its channel type. */
-  public static void install(NettyServerBuilder server) {
-    server.addTransportFilter(PROCESS).channelFactory(serverChannels());
+  public static void install(NettyServerBuilder server, EventLoops loops) {
+    server.addTransportFilter(PROCESS).channelFactory(serverChannels(loops));
   }
 
   /** Returns a factory of listening sockets whose connections count towards the limit. */
-  public static ChannelFactory<ServerChannel> serverChannels() {
-    var channels =
-        new ReflectiveChannelFactory<ServerChannel>(EventLoops.get().serverChannelType());
+  public static ChannelFactory<ServerChannel> serverChannels(EventLoops loops) {
+    var channels = new ReflectiveChannelFactory<ServerChannel>(loops.serverChannelType());
     return () -> {
       ServerChannel channel = channels.newChannel();
-      channel.pipeline().addFirst(PROCESS.new Acceptor());
+      channel.pipeline().addFirst(PROCESS.new Acceptor(loops.resources()));
       return channel;
     };
   }
@@ -163,6 +163,12 @@ public final class InboundConnections extends ServerTransportFilter {
 
   /** Sees the sockets that a port accepts before gRPC does. Confined to the port's event loop. */
   private final class Acceptor extends ChannelInboundHandlerAdapter {
+    private final ProcessResources resources;
+
+    Acceptor(ProcessResources resources) {
+      this.resources = resources;
+    }
+
     @Override
     public void channelRead(ChannelHandlerContext port, Object accepted) {
       Channel channel = (Channel) accepted;
@@ -196,7 +202,7 @@ public final class InboundConnections extends ServerTransportFilter {
       measuredNanos = System.nanoTime();
       var _ =
           CompletableFuture.runAsync(
-                  () -> limit = ConnectionBudget.measure(open.size()), WORKER.get())
+                  () -> limit = ConnectionBudget.measure(open.size()), resources.get(WORKER))
               .whenCompleteAsync((measured, failure) -> evict(port), port.executor());
       port.channel().config().setAutoRead(false);
     }

@@ -6,6 +6,7 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNegotiator;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.quorate.core.runtime.ProcessResources;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -57,8 +58,8 @@ public final class ReloadingServerTlsContext extends SslContext {
   }
 
   /** Reloads the files if they have changed. May block briefly. */
-  public synchronized void reload() {
-    identity.refresh().join();
+  public synchronized void reload(ProcessResources resources) {
+    identity.refresh(resources).join();
     KeyMaterial newest = identity.material();
     if (!newest.equals(built)) {
       built = newest;

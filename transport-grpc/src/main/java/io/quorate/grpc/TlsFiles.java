@@ -4,6 +4,7 @@ package io.quorate.grpc;
 
 import io.grpc.Attributes;
 import io.grpc.ChannelCredentials;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.node.config.Endpoint;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -47,9 +48,9 @@ public record TlsFiles(Path certificate, Path key, Path trusted, boolean clientC
    * Returns the credentials for an outbound connection. Reloads the files first, but uses the
    * previous contents if that takes too long.
    */
-  CompletableFuture<ChannelCredentials> channelCredentials() {
+  CompletableFuture<ChannelCredentials> channelCredentials(ProcessResources resources) {
     TlsIdentity identity = TlsIdentity.of(this);
-    return identity.refresh().thenApply(_ -> identity.channelCredentials());
+    return identity.refresh(resources).thenApply(_ -> identity.channelCredentials());
   }
 
   /**

@@ -5,6 +5,7 @@ package io.quorate.grpc;
 import com.google.protobuf.ByteString;
 import io.grpc.ChannelCredentials;
 import io.quorate.core.runtime.ProcessResource;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.runtime.SharedTimer;
 import io.quorate.node.config.Endpoint;
 import java.io.IOException;
@@ -99,13 +100,13 @@ final class TlsIdentity {
    * Logs any expiry warning that is due, and reloads the files unless that is already in progress.
    * The future completes when the reload has ended or timed out.
    */
-  synchronized CompletableFuture<Void> refresh() {
+  synchronized CompletableFuture<Void> refresh(ProcessResources resources) {
     warnAboutFiles();
     if (reloading == null) {
       var ended = new CompletableFuture<Void>();
       Future<?> timeout =
-          SharedTimer.get().schedule(RELOAD_TIMEOUT.toNanos(), () -> ended.complete(null));
-      THREADS.get().execute(() -> reload(ended, timeout));
+          SharedTimer.of(resources).schedule(RELOAD_TIMEOUT.toNanos(), () -> ended.complete(null));
+      resources.get(THREADS).execute(() -> reload(ended, timeout));
       reloading = ended;
     }
     return reloading;

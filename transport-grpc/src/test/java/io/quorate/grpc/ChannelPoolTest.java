@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class ChannelPoolTest {
   private final AtomicInteger connections = new AtomicInteger();
-  private final ChannelPool channels = new ChannelPool();
+  private final ChannelPool channels = new ChannelPool(TestConfig.LOOPS);
   private final List<Lease> opened = new ArrayList<>();
   private final List<SharedConnector.Member> members = new ArrayList<>();
   private Server server;
@@ -55,6 +55,7 @@ final class ChannelPoolTest {
     return NettyServerBuilder.forPort(port)
         .fallbackHandlerRegistry(
             new StreamAcceptor(
+                TestConfig.LOOPS,
                 new MutableHandlerRegistry(),
                 (_, stream, _) -> stream.close(Status.UNAVAILABLE),
                 1 << 20))

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 final class EventLoopsTest {
   @Test
   void leakDetectionIsOffByDefault() {
-    EventLoops.get();
+    var _ = TestConfig.LOOPS;
 
     assertThat(ResourceLeakDetector.isEnabled()).isFalse();
   }
@@ -20,13 +20,12 @@ final class EventLoopsTest {
   @Test
   void failureOfOneGroupDoesNotSkipTheOthers() {
     List<String> notified = new ArrayList<>();
-    EventLoops.get()
-        .forEachInBatches(
-            List.of("orders", "stock"),
-            group -> {
-              notified.add(group);
-              throw new IllegalStateException("injected failure");
-            });
+    TestConfig.LOOPS.forEachInBatches(
+        List.of("orders", "stock"),
+        group -> {
+          notified.add(group);
+          throw new IllegalStateException("injected failure");
+        });
     assertThat(notified).containsExactly("orders", "stock");
   }
 }

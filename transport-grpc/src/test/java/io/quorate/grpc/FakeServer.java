@@ -33,8 +33,11 @@ public final class FakeServer implements AutoCloseable {
   public FakeServer(Supplier<@Nullable FrameStream> reply) throws IOException {
     var acceptor =
         new StreamAcceptor(
-            new MutableHandlerRegistry(), (_, stream, _) -> accept(stream, reply), 80 << 20);
-    EventLoops loops = EventLoops.get();
+            TestConfig.LOOPS,
+            new MutableHandlerRegistry(),
+            (_, stream, _) -> accept(stream, reply),
+            80 << 20);
+    EventLoops loops = TestConfig.LOOPS;
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .bossEventLoopGroup(loops.group())

@@ -14,6 +14,7 @@ final class GrpcChannelFactoryTest {
   private static Status failure(String host, Runnable whenOpened) {
     CompletableFuture<Status> failed = new CompletableFuture<>();
     GrpcChannelFactory.open(
+        TestConfig.LOOPS,
         new Endpoint(host, 7101),
         0,
         null,

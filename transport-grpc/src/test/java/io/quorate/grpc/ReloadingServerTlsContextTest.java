@@ -9,6 +9,7 @@ import io.grpc.ChannelCredentials;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettySslContextServerCredentials;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -53,7 +54,7 @@ final class ReloadingServerTlsContextTest {
   void start() throws Exception {
     files = TestCertificates.copy(earlier, directory);
     tls = new ReloadingServerTlsContext(files);
-    EventLoops loops = EventLoops.get();
+    EventLoops loops = TestConfig.LOOPS;
     server =
         NettyServerBuilder.forAddress(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
@@ -103,18 +104,20 @@ final class ReloadingServerTlsContextTest {
   void newConnectionsUseRenewedCertificate() throws Exception {
     assertThat(presentedCertificate()).isEqualTo(inFile(earlier.certificate()));
     TestCertificates.renew(files, renewed);
-    tls.reload();
+    tls.reload(ProcessResources.SHARED);
     assertThat(presentedCertificate()).isEqualTo(inFile(renewed.certificate()));
   }
 
   @Test
   void outboundConnectionsShareCredentialsUntilTheFilesChange() throws Exception {
-    ChannelCredentials first = Await.value(files.channelCredentials());
-    assertThat(Await.value(files.channelCredentials())).isSameAs(first);
+    ChannelCredentials first = Await.value(files.channelCredentials(ProcessResources.SHARED));
+    assertThat(Await.value(files.channelCredentials(ProcessResources.SHARED))).isSameAs(first);
 
     TestCertificates.renew(files, renewed);
 
-    Await.until("the files are reloaded", () -> !files.channelCredentials().join().equals(first));
+    Await.until(
+        "the files are reloaded",
+        () -> !files.channelCredentials(ProcessResources.SHARED).join().equals(first));
     assertThat(TlsIdentity.of(files).material().chain())
         .containsExactly(inFile(renewed.certificate()));
   }
@@ -125,19 +128,19 @@ final class ReloadingServerTlsContextTest {
     byte[] whole = Files.readAllBytes(renewed.certificate());
 
     Files.write(files.certificate(), Arrays.copyOf(whole, whole.length / 2));
-    tls.reload();
+    tls.reload(ProcessResources.SHARED);
     assertThat(presentedCertificate()).as("truncated certificate").isEqualTo(first);
 
     Files.write(files.certificate(), whole);
-    tls.reload();
+    tls.reload(ProcessResources.SHARED);
     assertThat(presentedCertificate()).as("a certificate without its key").isEqualTo(first);
 
     Files.delete(files.key());
-    tls.reload();
+    tls.reload(ProcessResources.SHARED);
     assertThat(presentedCertificate()).as("no key").isEqualTo(first);
 
     TestCertificates.renew(files, renewed);
-    tls.reload();
+    tls.reload(ProcessResources.SHARED);
     assertThat(presentedCertificate()).isEqualTo(inFile(renewed.certificate()));
   }
 
@@ -157,7 +160,7 @@ final class ReloadingServerTlsContextTest {
     Path next = secret.resolve("..data_tmp");
     Files.createSymbolicLink(next, version(renewed, "2"));
     Files.move(next, link, StandardCopyOption.ATOMIC_MOVE);
-    identity.refresh().join();
+    identity.refresh(ProcessResources.SHARED).join();
     assertThat(identity.material().chain()).containsExactly(inFile(renewed.certificate()));
   }
 

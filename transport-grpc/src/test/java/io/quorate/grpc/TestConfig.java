@@ -4,6 +4,7 @@ package io.quorate.grpc;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.grpc.access.AccessControl;
 import io.quorate.grpc.access.AccessRules;
 import io.quorate.grpc.client.ClientConfig;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The settings of a server, peer or client. By default it is on loopback, and retries quickly. */
 public final class TestConfig {
+  public static final EventLoops LOOPS = EventLoops.of(ProcessResources.SHARED);
+
   public static final GroupId ORDERS = GroupId.of("orders");
 
   public @Nullable GroupId group = ORDERS;
@@ -68,11 +71,12 @@ public final class TestConfig {
 
   public ServerConfig server() {
     return new ServerConfig(
-        Objects.requireNonNull(group), self, listen, members, tls, access, limits());
+        LOOPS, Objects.requireNonNull(group), self, listen, members, tls, access, limits());
   }
 
   public PeerConfig peer() {
     return new PeerConfig(
+        LOOPS,
         Objects.requireNonNull(group),
         self,
         UUID.randomUUID(),
@@ -85,6 +89,6 @@ public final class TestConfig {
   }
 
   public ClientConfig client() {
-    return new ClientConfig(group, tls, token, limits(), replica);
+    return new ClientConfig(LOOPS, group, tls, token, limits(), replica);
   }
 }

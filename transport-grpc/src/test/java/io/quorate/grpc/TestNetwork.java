@@ -60,7 +60,8 @@ public final class TestNetwork {
   /** Requests the status of any group at an address. */
   public static CompletableFuture<ReplicaReport> status(
       @Nullable TlsFiles client, Endpoint endpoint) {
-    return new GrpcStatusClient(client, null, null, null).fetchReport(endpoint, TIMEOUT);
+    return new GrpcStatusClient(TestConfig.LOOPS, client, null, null, null)
+        .fetchReport(endpoint, TIMEOUT);
   }
 
   /** Called through {@code @AutoClose}. */

@@ -8,6 +8,8 @@ import io.quorate.core.log.Checksums;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.core.runtime.ProcessResources;
+import io.quorate.core.runtime.SharedTimer;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.request.InFlightRequests;
 import io.quorate.s3.request.TransferDeadline;
@@ -42,16 +44,25 @@ import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 public final class AwsObjectStore implements ObjectStore {
   private final BucketConfig bucketConfig;
   private final S3ErrorMapper errorMapper;
-  private final InFlightRequests inFlightRequests = new InFlightRequests();
+  private final InFlightRequests inFlightRequests;
+  private final LifecycleRuleValidator lifecycleRules;
   private final S3AsyncClient client;
   private final SharedS3Client shared;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  private AwsObjectStore(BucketConfig bucketConfig) {
+  private AwsObjectStore(BucketConfig bucketConfig, ProcessResources resources) {
+    inFlightRequests = new InFlightRequests(resources);
     this.bucketConfig = bucketConfig;
     errorMapper = new S3ErrorMapper(bucketConfig);
-    shared = SharedS3Client.acquire(bucketConfig);
+    shared = SharedS3Client.acquire(bucketConfig, resources);
     client = shared.client();
+    lifecycleRules =
+        new LifecycleRuleValidator(client, bucketConfig.bucket(), SharedTimer.of(resources));
+  }
+
+  /** Creates a client for a tool, which works in the shared runtime. */
+  public static AwsObjectStore open(BucketConfig bucketConfig) {
+    return open(bucketConfig, ProcessResources.SHARED);
   }
 
   /**
@@ -59,9 +70,9 @@ public final class AwsObjectStore implements ObjectStore {
    *
    * @throws IllegalArgumentException if no region is given or found
    */
-  public static AwsObjectStore open(BucketConfig bucketConfig) {
+  public static AwsObjectStore open(BucketConfig bucketConfig, ProcessResources resources) {
     try {
-      return new AwsObjectStore(bucketConfig);
+      return new AwsObjectStore(bucketConfig, resources);
     } catch (SdkException e) {
       throw new IllegalArgumentException(
           "cannot create a client for bucket %s (%s); set the bucket's region"
@@ -222,12 +233,13 @@ public final class AwsObjectStore implements ObjectStore {
    * Returns warnings about missing or harmful lifecycle rules for a key prefix. This call blocks.
    */
   public List<String> lifecycleWarnings(String prefix) {
-    return LifecycleRuleValidator.validate(client, bucketConfig.bucket(), prefix, true);
+    return lifecycleRules.validate(prefix, true);
   }
 
   /** Returns why the lifecycle rules forbid the creation of a group, if they do. Blocks. */
   public Optional<String> lifecycleRefusal(ObjectKeys keys) {
-    return LifecycleRuleValidator.findHarmfulRule(client, bucketConfig.bucket(), keys)
+    return lifecycleRules
+        .findHarmfulRule(keys)
         .map(problem -> "the bucket " + bucketConfig.location() + " is unsafe: " + problem);
   }
 
@@ -236,9 +248,7 @@ public final class AwsObjectStore implements ObjectStore {
    */
   public void checkLifecycleRules(String prefix, Consumer<String> onWarning) {
     whileOpen(shared.adviceExecutor())
-        .execute(() ->
-            LifecycleRuleValidator.validate(client, bucketConfig.bucket(), prefix, false)
-                .forEach(onWarning));
+        .execute(() -> lifecycleRules.validate(prefix, false).forEach(onWarning));
   }
 
   /** Returns an executor for blocking work, which drops its tasks once this store is closed. */

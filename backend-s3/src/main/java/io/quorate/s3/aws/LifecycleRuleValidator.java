@@ -29,25 +29,22 @@ import software.amazon.awssdk.services.s3.model.TransitionStorageClass;
  * Checks that a bucket's lifecycle rules remove old versions of deleted objects and do not expire
  * or archive objects that are still in use.
  */
-final class LifecycleRuleValidator {
+record LifecycleRuleValidator(S3AsyncClient client, String bucket, SharedTimer timer) {
   private static final int TIMEOUT_SECONDS = 30;
   private static final int CREATION_TIMEOUT_SECONDS = 10;
 
   /** HTTP status codes which indicate that a bucket feature is not configured or not supported. */
   private static final List<Integer> NOT_CONFIGURED_STATUSES = List.of(404, 405, 501);
 
-  private LifecycleRuleValidator() {}
-
   /**
    * Reads the bucket's configuration and returns the warnings for keys with the given prefix.
    *
    * @param warnIfUnreadable whether a configuration that cannot be read is itself a warning
    */
-  static List<String> validate(
-      S3AsyncClient client, String bucket, String prefix, boolean warnIfUnreadable) {
+  List<String> validate(String prefix, boolean warnIfUnreadable) {
     List<String> warnings = new ArrayList<>();
     try {
-      List<LifecycleRule> rules = readRules(client, bucket, TIMEOUT_SECONDS);
+      List<LifecycleRule> rules = readRules(TIMEOUT_SECONDS);
       List<LifecycleRule> covering = new ArrayList<>();
       for (LifecycleRule rule : rules) {
         String scope = scopeOf(rule);
@@ -85,10 +82,10 @@ final class LifecycleRuleValidator {
    * Describes a rule that would delete or archive the data of a group. Returns nothing if the rules
    * cannot be read, because a replica needs no permission for that.
    */
-  static Optional<String> findHarmfulRule(S3AsyncClient client, String bucket, ObjectKeys keys) {
+  Optional<String> findHarmfulRule(ObjectKeys keys) {
     List<String> problems = new ArrayList<>();
     try {
-      for (LifecycleRule rule : readRules(client, bucket, CREATION_TIMEOUT_SECONDS)) {
+      for (LifecycleRule rule : readRules(CREATION_TIMEOUT_SECONDS)) {
         String scope = scopeOf(rule);
         if (scope != null
             && Stream.of(keys.root(), keys.log(), keys.snapshots())
@@ -102,19 +99,18 @@ final class LifecycleRuleValidator {
     return problems.stream().findFirst();
   }
 
-  private static List<LifecycleRule> readRules(S3AsyncClient client, String bucket, int seconds) {
+  private List<LifecycleRule> readRules(int seconds) {
     return await(client.getBucketLifecycleConfiguration(request -> request.bucket(bucket)), seconds)
         .map(GetBucketLifecycleConfigurationResponse::rules)
         .orElse(List.of());
   }
 
-  private static <T> Optional<T> await(CompletableFuture<T> response, int seconds) {
+  private <T> Optional<T> await(CompletableFuture<T> response, int seconds) {
     // Avoid orTimeout, whose one thread the application can block.
     var timeout =
-        SharedTimer.get()
-            .schedule(
-                TimeUnit.SECONDS.toNanos(seconds),
-                () -> response.completeExceptionally(new TimeoutException()));
+        timer.schedule(
+            TimeUnit.SECONDS.toNanos(seconds),
+            () -> response.completeExceptionally(new TimeoutException()));
     try {
       return Optional.of(response.join());
     } catch (CompletionException e) {

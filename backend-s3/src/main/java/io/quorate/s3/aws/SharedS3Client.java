@@ -4,6 +4,7 @@ package io.quorate.s3.aws;
 
 import io.netty.channel.ChannelOption;
 import io.quorate.core.runtime.ProcessResource;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.runtime.ThreadPools;
 import java.net.URI;
 import java.time.Duration;
@@ -47,24 +48,28 @@ final class SharedS3Client {
   private static final Duration NETWORK_TIMEOUT = Duration.ofMinutes(2);
 
   private static final ProcessResource<Map<BucketConfig, SharedS3Client>> OPEN =
-      new ProcessResource<>(ConcurrentHashMap::new);
+      new ProcessResource<>(_ -> new ConcurrentHashMap<>());
 
-  private final Map<BucketConfig, SharedS3Client> open = OPEN.get();
+  private final Map<BucketConfig, SharedS3Client> open;
   private final BucketConfig bucketConfig;
   private final SdkEventLoopGroup eventLoopGroup;
   private final StoreClock clock = new StoreClock();
   private final S3AsyncClient client;
-  private final Executor sendExecutor = ThreadPools.bounded("s3-send", SENDER_THREADS);
-  private final Executor blockingExecutor = ThreadPools.bounded("s3-probe", 4);
-  private final Executor adviceExecutor = ThreadPools.bounded("s3-advice", 1);
+  private final Executor sendExecutor;
+  private final Executor blockingExecutor;
+  private final Executor adviceExecutor;
   private int users; // Accessed only within OPEN.compute.
 
-  private SharedS3Client(BucketConfig bucketConfig) {
+  private SharedS3Client(BucketConfig bucketConfig, ProcessResources resources) {
+    open = resources.get(OPEN);
+    sendExecutor = ThreadPools.bounded(resources, "s3-send", SENDER_THREADS);
+    blockingExecutor = ThreadPools.bounded(resources, "s3-probe", 4);
+    adviceExecutor = ThreadPools.bounded(resources, "s3-advice", 1);
     this.bucketConfig = bucketConfig;
     eventLoopGroup =
         SdkEventLoopGroup.builder()
             .numberOfThreads(NETWORK_THREADS)
-            .threadFactory(ThreadPools.factory("s3-network"))
+            .threadFactory(ThreadPools.factory(resources, "s3-network"))
             .build();
     try {
       client = buildClient(bucketConfig, eventLoopGroup, clock);
@@ -75,12 +80,13 @@ final class SharedS3Client {
   }
 
   /** Returns the client for a bucket. The caller must call {@link #release} exactly once. */
-  static SharedS3Client acquire(BucketConfig bucketConfig) {
-    return OPEN.get()
+  static SharedS3Client acquire(BucketConfig bucketConfig, ProcessResources resources) {
+    return resources
+        .get(OPEN)
         .compute(
             bucketConfig,
             (key, known) -> {
-              SharedS3Client shared = known == null ? new SharedS3Client(key) : known;
+              SharedS3Client shared = known == null ? new SharedS3Client(key, resources) : known;
               shared.users++;
               return shared;
             });

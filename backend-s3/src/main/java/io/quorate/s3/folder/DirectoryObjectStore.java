@@ -6,6 +6,7 @@ import io.quorate.core.log.Checksums;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.runtime.ThreadPools;
 import io.quorate.node.files.OwnerOnly;
 import io.quorate.s3.request.InFlightRequests;
@@ -39,20 +40,27 @@ public final class DirectoryObjectStore implements ObjectStore {
   private final Path directory;
   private final ObjectFileStorage files;
   private final StripedFileLocks locks;
-  private final InFlightRequests inFlightRequests = new InFlightRequests();
+  private final InFlightRequests inFlightRequests;
   private final ThreadPoolExecutor workers;
   private final AtomicBoolean closed = new AtomicBoolean();
   private volatile @Nullable String fatalError;
 
-  private DirectoryObjectStore(Path directory, ObjectFileStorage files, StripedFileLocks locks) {
+  private DirectoryObjectStore(
+      Path directory, ObjectFileStorage files, StripedFileLocks locks, ProcessResources resources) {
+    inFlightRequests = new InFlightRequests(resources);
     this.directory = directory;
     this.files = files;
     this.locks = locks;
-    ThreadFactory threads = ThreadPools.factory("folder");
+    ThreadFactory threads = ThreadPools.factory(resources, "folder");
     workers =
         new ThreadPoolExecutor(
             THREADS, THREADS, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(QUEUE_MAX), threads);
     workers.allowCoreThreadTimeOut(true);
+  }
+
+  /** Opens a directory for a tool, which works in the shared runtime. */
+  public static DirectoryObjectStore open(Path directory) throws IOException {
+    return open(directory, ProcessResources.SHARED);
   }
 
   /**
@@ -60,12 +68,13 @@ public final class DirectoryObjectStore implements ObjectStore {
    *
    * @throws IOException if the directory cannot be used; the message includes the path
    */
-  public static DirectoryObjectStore open(Path directory) throws IOException {
+  public static DirectoryObjectStore open(Path directory, ProcessResources resources)
+      throws IOException {
     try {
       OwnerOnly.createDirectories(directory);
       Path real = directory.toRealPath();
       return new DirectoryObjectStore(
-          real, new ObjectFileStorage(real), StripedFileLocks.open(real));
+          real, new ObjectFileStorage(real), StripedFileLocks.open(real), resources);
     } catch (IOException e) {
       throw new IOException(
           "cannot store objects in %s (%s); choose a writable directory"

@@ -31,9 +31,10 @@ public final class S3BackupPlugin implements BackupPlugin {
           "\"" + bucket + "\" is not a valid bucket name; use the form s3://bucket/prefix");
     }
     BucketConfig bucketConfig = StoreLocation.access(section, bucket);
-    return () -> {
+    return resources -> {
       try {
-        return new S3BackupStore(AwsObjectStore.open(bucketConfig), "s3://" + address, prefix);
+        return new S3BackupStore(
+            AwsObjectStore.open(bucketConfig, resources), "s3://" + address, prefix);
       } catch (IllegalArgumentException e) {
         throw new StartException(String.valueOf(e.getMessage()), e);
       }

@@ -6,6 +6,7 @@ import com.google.inject.AbstractModule;
 import com.google.inject.Provides;
 import com.google.inject.Singleton;
 import io.quorate.core.port.Backend;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.node.plugin.ObjectStorage;
 import io.quorate.node.plugin.SharedLog;
 import io.quorate.s3.S3Config;
@@ -32,13 +33,14 @@ final class S3Bindings extends AbstractModule {
 
   @Provides
   @Singleton
-  ObjectStorage objects() {
-    return new S3ObjectStoreFactory(location, config.prefix());
+  ObjectStorage objects(ProcessResources resources) {
+    return new S3ObjectStoreFactory(location.ownedBy(resources), config.prefix());
   }
 
   @Provides
   @Singleton
-  SharedLog log() {
-    return new S3SharedLog(location, config.prefix(), config.snapshots().partBytes(), objects());
+  SharedLog log(ProcessResources resources, ObjectStorage objects) {
+    return new S3SharedLog(
+        location.ownedBy(resources), config.prefix(), config.snapshots().partBytes(), objects);
   }
 }

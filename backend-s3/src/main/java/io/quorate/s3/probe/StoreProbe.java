@@ -4,7 +4,6 @@ package io.quorate.s3.probe;
 
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
-import io.quorate.core.runtime.ThreadPools;
 import io.quorate.s3.probe.ProbeClient.CheckFailedException;
 import io.quorate.s3.probe.ProbeClient.InconclusiveException;
 import io.quorate.s3.probe.ProbeReport.CheckResult;
@@ -17,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -109,7 +109,9 @@ public final class StoreProbe {
     } catch (InconclusiveException e) {
       return new ArrayList<>();
     }
-    ExecutorService threads = ThreadPools.cached("s3-check");
+    ExecutorService threads =
+        Executors.newThreadPerTaskExecutor(
+            Thread.ofPlatform().daemon().name("s3-check-", 0).factory());
     List<CompletableFuture<Optional<CheckResult>>> results = new ArrayList<>();
     for (StoreRequirement requirement : StoreRequirement.values()) {
       // Only the races take turns. A read that waited would give a lagging store time to catch up.

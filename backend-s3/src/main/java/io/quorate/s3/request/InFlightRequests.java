@@ -7,6 +7,7 @@ import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.runtime.ProcessResource;
+import io.quorate.core.runtime.ProcessResources;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,10 +28,14 @@ public final class InFlightRequests {
 
   private final ConcurrentHashMap<Long, CompletableFuture<ObjectResult>> inFlight =
       new ConcurrentHashMap<>();
-  private final ScheduledExecutorService timer = TIMER.get();
+  private final ScheduledExecutorService timer;
   private final AtomicLong lastId = new AtomicLong();
   private final ObjectCounters counters = new ObjectCounters();
   private volatile boolean closed;
+
+  public InFlightRequests(ProcessResources resources) {
+    timer = resources.get(TIMER);
+  }
 
   /**
    * Registers a request and starts its timeout.

@@ -160,7 +160,7 @@ public final class S3SharedLog implements SharedLog, LogRemains.Provider {
         }
         yield directory.open();
       }
-      case StoreLocation.Bucket bucket -> AwsObjectStore.open(bucket.access());
+      case StoreLocation.Bucket bucket -> AwsObjectStore.open(bucket.access(), bucket.resources());
     };
   }
 }

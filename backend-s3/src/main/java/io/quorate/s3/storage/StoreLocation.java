@@ -3,6 +3,7 @@
 package io.quorate.s3.storage;
 
 import io.quorate.core.port.ObjectStore;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.node.backup.FileBackups;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.plugin.BackupStore;
@@ -26,11 +27,19 @@ import org.jspecify.annotations.Nullable;
  * would delay the clients that are waiting for a backend switch.
  */
 public sealed interface StoreLocation extends S3RemoteLogManager.StoreProvider {
+  /** Returns a copy whose stores use the threads of the given owner. */
+  StoreLocation ownedBy(ProcessResources owner);
+
   /** A local directory. */
-  record Directory(Path path) implements StoreLocation {
+  record Directory(Path path, ProcessResources resources) implements StoreLocation {
+    @Override
+    public Directory ownedBy(ProcessResources owner) {
+      return new Directory(path, owner);
+    }
+
     @Override
     public ObjectStore open() throws IOException {
-      return DirectoryObjectStore.open(path);
+      return DirectoryObjectStore.open(path, resources);
     }
 
     @Override
@@ -49,7 +58,8 @@ public sealed interface StoreLocation extends S3RemoteLogManager.StoreProvider {
    *
    * @param probe whether to verify the store's guarantees before a group is created in it
    */
-  record Bucket(BucketConfig access, boolean probe) implements StoreLocation {
+  record Bucket(BucketConfig access, boolean probe, ProcessResources resources)
+      implements StoreLocation {
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
 
     /** Placeholder credentials for servers that do not verify signatures. */
@@ -57,9 +67,14 @@ public sealed interface StoreLocation extends S3RemoteLogManager.StoreProvider {
         new BucketConfig.AccessKeys("quorate", "quorate");
 
     @Override
+    public Bucket ownedBy(ProcessResources owner) {
+      return new Bucket(access, probe, owner);
+    }
+
+    @Override
     public AwsObjectStore open() throws IOException {
       try {
-        return AwsObjectStore.open(access);
+        return AwsObjectStore.open(access, resources);
       } catch (IllegalArgumentException e) {
         throw new IOException(e.getMessage(), e);
       }
@@ -123,7 +138,7 @@ public sealed interface StoreLocation extends S3RemoteLogManager.StoreProvider {
       if (directory.isBlank()) {
         section.problem("folder", "is required when store = folder");
       }
-      return new Directory(clusterWide.path("folder", directory));
+      return new Directory(clusterWide.path("folder", directory), ProcessResources.SHARED);
     }
     if (!isValidBucketName(bucket)) {
       section.problem(
@@ -132,7 +147,7 @@ public sealed interface StoreLocation extends S3RemoteLogManager.StoreProvider {
               + bucket
               + "\"");
     }
-    return new Bucket(access, probe);
+    return new Bucket(access, probe, ProcessResources.SHARED);
   }
 
   /** Reads the connection settings for a bucket. */

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.RemoteLogManager;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.storage.S3ObjectStoreFactory;
 import io.quorate.s3.storage.S3SharedLog;
@@ -88,7 +89,7 @@ final class LifecycleRuleValidatorTest {
   void refusesToCreateAGroupWhoseLogWouldExpire() throws IOException {
     assertThat(refusal(server("", expiring(KEYS.log())))).isPresent();
     try (ScriptedServer server = server("", expiring(""))) {
-      var location = new StoreLocation.Bucket(server.bucketConfig(), true);
+      var location = new StoreLocation.Bucket(server.bucketConfig(), true, ProcessResources.SHARED);
       var storage = new S3ObjectStoreFactory(location, "prod");
       RemoteLogManager log =
           new S3SharedLog(location, "prod", 1 << 16, storage).remoteLog(GROUP).orElseThrow();

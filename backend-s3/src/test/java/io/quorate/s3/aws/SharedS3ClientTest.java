@@ -4,6 +4,7 @@ package io.quorate.s3.aws;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.runtime.ProcessResources;
 import java.net.URI;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +26,7 @@ final class SharedS3ClientTest {
   }
 
   private static SharedS3Client current(BucketConfig bucket) {
-    SharedS3Client client = SharedS3Client.acquire(bucket);
+    SharedS3Client client = SharedS3Client.acquire(bucket, ProcessResources.SHARED);
     client.release();
     return client;
   }

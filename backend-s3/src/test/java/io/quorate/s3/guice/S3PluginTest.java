@@ -13,6 +13,7 @@ import io.quorate.core.port.Backend;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.node.config.ConfigDocument;
 import io.quorate.node.plugin.BackendPlugin;
 import io.quorate.node.plugin.ObjectStorage;
@@ -52,6 +53,7 @@ final class S3PluginTest {
 
   private static Injector injector(String text) {
     return Guice.createInjector(
+        binder -> binder.bind(ProcessResources.class).toInstance(ProcessResources.SHARED),
         new S3Plugin().configure(document(text).section("quorate").section("s3")));
   }
 
@@ -67,7 +69,9 @@ final class S3PluginTest {
     assertThat(settings.location())
         .isEqualTo(
             new StoreLocation.Bucket(
-                new BucketConfig("orders", null, null, false, null, true, false), true));
+                new BucketConfig("orders", null, null, false, null, true, false),
+                true,
+                ProcessResources.SHARED));
     assertThat(document.problems()).isEmpty();
   }
 
@@ -75,7 +79,8 @@ final class S3PluginTest {
   void directoryStoreHasNoRateLimit() {
     ConfigDocument document = document("store = folder, folder = data/bucket");
     S3Plugin.Settings settings = read(document);
-    assertThat(settings.location()).isEqualTo(new StoreLocation.Directory(Path.of("data/bucket")));
+    assertThat(settings.location())
+        .isEqualTo(new StoreLocation.Directory(Path.of("data/bucket"), ProcessResources.SHARED));
     assertThat(settings.config().append().putsPerSecondMax()).isZero();
     assertThat(document.problems()).isEmpty();
   }
@@ -138,7 +143,8 @@ final class S3PluginTest {
                     new BucketConfig.AccessKeys("quorate", "quorate"),
                     false,
                     true),
-                false));
+                false,
+                ProcessResources.SHARED));
     document.refuseUnknownKeys("quorate");
     assertThat(document.problems()).isEmpty();
   }

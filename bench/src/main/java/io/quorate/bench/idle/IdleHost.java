@@ -6,6 +6,7 @@ import io.quorate.api.GroupId;
 import io.quorate.api.HostedGroup;
 import io.quorate.bench.WorkerJvm;
 import io.quorate.bench.compare.ResourceUsage;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.runtime.ThreadPools;
 import io.quorate.node.ConfigBuilder;
 import io.quorate.node.QuorateConfig;
@@ -53,7 +54,7 @@ public final class IdleHost {
             .thenRun(() -> Runtime.getRuntime().halt(1));
     IdleHost idle = new IdleHost();
     var _ =
-        ThreadPools.timer("progress")
+        ThreadPools.timer(ProcessResources.SHARED, "progress")
             .scheduleWithFixedDelay(idle::logProgress, 10, 10, TimeUnit.SECONDS);
     WorkerJvm.serve(() -> request -> idle.handle(request.split(" ", -1), List.of(arguments)));
   }
@@ -72,7 +73,7 @@ public final class IdleHost {
 
   /** Starts the replicas, and returns the CPU time of the process in milliseconds. */
   private long start(int groups, List<String> arguments) {
-    Executor pool = ThreadPools.bounded("start", STARTING_THREADS);
+    Executor pool = ThreadPools.bounded(ProcessResources.SHARED, "start", STARTING_THREADS);
     IntStream.range(0, groups)
         .mapToObj(group -> CompletableFuture.supplyAsync(() -> startGroup(group, arguments), pool))
         .toList()

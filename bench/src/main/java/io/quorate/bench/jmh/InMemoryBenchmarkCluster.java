@@ -19,6 +19,7 @@ import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.Seat;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.SystemClock;
@@ -55,7 +56,7 @@ final class InMemoryBenchmarkCluster implements BenchmarkCluster {
    */
   InMemoryBenchmarkCluster(Backend backend, Executor callbacks) {
     Clock clock = new SystemClock();
-    ThreadHost host = new ThreadHost(clock);
+    ThreadHost host = new ThreadHost(ProcessResources.SHARED, clock);
     LocalNetwork network = new LocalNetwork(new PeerMessageCodec(backend.codec()));
     MemoryObjectStore.Bucket bucket = new MemoryObjectStore.Bucket();
     for (NodeId self : BenchmarkBackends.MEMBERS) {

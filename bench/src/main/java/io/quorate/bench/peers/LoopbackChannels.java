@@ -4,6 +4,7 @@ package io.quorate.bench.peers;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.grpc.EventLoops;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -14,7 +15,7 @@ public final class LoopbackChannels {
 
   /** Returns a channel with its own socket, whose callbacks run on the event loop. */
   public static ManagedChannel open(int port) {
-    EventLoops loops = EventLoops.get();
+    EventLoops loops = EventLoops.of(ProcessResources.SHARED);
     return NettyChannelBuilder.forAddress(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
         .usePlaintext()

@@ -4,6 +4,7 @@ package io.quorate.cli.serve;
 
 import io.quorate.cli.serve.ServedGroup.State;
 import io.quorate.cli.support.ErrorHandler;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.runtime.ThreadPools;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.StartException;
@@ -30,7 +31,8 @@ final class HostServer {
   private final Map<Path, ServedGroup> groups = new ConcurrentSkipListMap<>();
 
   private final Set<Path> inProgress = ConcurrentHashMap.newKeySet();
-  private final Executor steps = ThreadPools.bounded("quorate-serve", STEP_THREADS);
+  private final Executor steps =
+      ThreadPools.bounded(ProcessResources.SHARED, "quorate-serve", STEP_THREADS);
   private final CountDownLatch stopping = new CountDownLatch(1);
   private Set<Path> listed = Set.of();
   private boolean listingFailed;

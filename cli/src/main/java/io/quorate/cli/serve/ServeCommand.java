@@ -14,6 +14,7 @@ import io.quorate.cli.support.Subcommand;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.StopReason;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.server.GrpcServer;
 import io.quorate.node.ListenCheck;
@@ -394,7 +395,7 @@ public final class ServeCommand extends Subcommand {
       Runtime.getRuntime().halt(0);
     }
     if (replica != null) {
-      EventLoops.get().shutDown();
+      EventLoops.of(ProcessResources.SHARED).shutDown();
     }
     NonBlockingOutputStream.drain();
   }

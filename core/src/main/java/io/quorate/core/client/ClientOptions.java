@@ -59,7 +59,7 @@ public record ClientOptions(
       Duration retryMin,
       Duration retryMax,
       int windowMax) {
-    this(timeout, attemptTimeout, retryMin, retryMax, windowMax, CallbackExecutor.CURRENT, null);
+    this(timeout, attemptTimeout, retryMin, retryMax, windowMax, CallbackExecutor.SHARED, null);
   }
 
   /**
@@ -78,11 +78,22 @@ public record ClientOptions(
         timeout, attemptTimeout, retryMin, retryMax, windowMax, executor, tracer);
   }
 
-  /** Returns a copy that uses the given owner's threads, unless it has its own executor. */
+  /** Returns a copy that uses an owner's threads, unless its own executor accepts the callback. */
   public ClientOptions ownedBy(ProcessResources owner) {
-    return callbacks.equals(CallbackExecutor.CURRENT)
-        ? withCallbacks(CallbackExecutor.of(owner))
-        : this;
+    if (callbacks.equals(DIRECT)) {
+      return this;
+    }
+    Executor owned = CallbackExecutor.of(owner);
+    if (callbacks.equals(CallbackExecutor.SHARED)) {
+      return withCallbacks(owned);
+    }
+    return withCallbacks(task -> {
+      try {
+        callbacks.execute(task);
+      } catch (RuntimeException | OutOfMemoryError refused) {
+        owned.execute(task);
+      }
+    });
   }
 
   /** Returns a copy with the given tracer. */

@@ -2,7 +2,6 @@
 
 package io.quorate.core.client;
 
-import io.quorate.core.runtime.CallbackExecutor;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.CancellationException;
@@ -109,14 +108,8 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
   }
 
   private void dispatch() {
-    if (waiting != 0 || (isDone() && lateResultHandler == null)) {
-      return;
-    }
-    try {
+    if (waiting == 0 && (!isDone() || lateResultHandler != null)) {
       callbacks.execute(this::deliver);
-    } catch (RuntimeException | OutOfMemoryError refused) {
-      // The configured executor rejected the task, so fall back to the default executor.
-      CallbackExecutor.CURRENT.execute(this::deliver);
     }
   }
 

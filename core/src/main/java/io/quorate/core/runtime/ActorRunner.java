@@ -36,7 +36,7 @@ final class ActorRunner implements Runnable, ActorHost.Handle {
   private final Clock clock;
   private final ThreadHost.Pools pools;
   private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
-  private final ProcessResources resources = ProcessResources.current();
+  private final SharedTimer sharedTimer;
   private final AtomicInteger state = new AtomicInteger(IDLE);
   private final CountDownLatch stopped = new CountDownLatch(1);
 
@@ -59,13 +59,15 @@ final class ActorRunner implements Runnable, ActorHost.Handle {
       Actor actor,
       ActorHost.FailureHandler onFailure,
       Clock clock,
-      ThreadHost.Pools pools) {
+      ThreadHost.Pools pools,
+      SharedTimer sharedTimer) {
     this.name = name;
     this.context = context;
     this.actor = actor;
     this.onFailure = onFailure;
     this.clock = clock;
     this.pools = pools;
+    this.sharedTimer = sharedTimer;
   }
 
   @Override
@@ -77,10 +79,6 @@ final class ActorRunner implements Runnable, ActorHost.Handle {
 
   @Override
   public void wakeHere() {
-    if (ProcessResources.current() != resources) {
-      resources.run(this::wakeHere);
-      return;
-    }
     if (!tryAcquire()) {
       return;
     }
@@ -169,7 +167,7 @@ final class ActorRunner implements Runnable, ActorHost.Handle {
   private synchronized void advanceTimer(long atNanos) {
     if (atNanos < timerNanos && !closed) {
       cancelTimer();
-      timer = SharedTimer.get().schedule(atNanos - clock.monotonicNanos(), this::onTimer);
+      timer = sharedTimer.schedule(atNanos - clock.monotonicNanos(), this::onTimer);
       timerNanos = atNanos;
     }
   }

@@ -37,21 +37,20 @@ public final class CallbackExecutor implements Executor {
   private static final ProcessResource<CallbackExecutor> INSTANCE =
       new ProcessResource<>(CallbackExecutor::new, CallbackExecutor::close);
 
-  /** Passes each task to the executor of the submitting thread's {@link ProcessResources}. */
-  public static final Executor CURRENT = task -> INSTANCE.get().execute(task);
+  /**
+   * Passes each task to the executor of {@link ProcessResources#SHARED}, which starts on demand.
+   */
+  public static final Executor SHARED = task -> of(ProcessResources.SHARED).execute(task);
 
   private static final ScopedValue<CallbackExecutor> RUNNING = ScopedValue.newInstance();
 
   /** Marks the current thread as running {@link #collect}. The value is null at all other times. */
   private static final ThreadLocal<@Nullable CallbackExecutor> COLLECTING = new ThreadLocal<>();
 
-  private final int processors = ProcessResources.current().processors();
-  private final SharedTimer timer = SharedTimer.get();
-  private final WorkerPool threads =
-      new WorkerPool(THREAD_NAME, THREADS_MAX, Duration.ofSeconds(1));
-  private final ThreadFactory virtualThreads =
-      ProcessResources.current().own(Thread.ofVirtual().name(THREAD_NAME).factory());
-
+  private final int processors;
+  private final SharedTimer timer;
+  private final WorkerPool threads;
+  private final ThreadFactory virtualThreads;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AtomicInteger platformRunners = new AtomicInteger();
   private final AtomicBoolean dutyTaken = new AtomicBoolean();
@@ -59,7 +58,12 @@ public final class CallbackExecutor implements Executor {
   private volatile CompletableFuture<?> overdueProbe = CompletableFuture.allOf();
   private volatile boolean closed;
 
-  private CallbackExecutor() {}
+  private CallbackExecutor(ProcessResources owner) {
+    processors = owner.processors();
+    timer = SharedTimer.of(owner);
+    threads = new WorkerPool(owner, THREAD_NAME, THREADS_MAX, Duration.ofSeconds(1));
+    virtualThreads = owner.own(Thread.ofVirtual().name(THREAD_NAME).factory());
+  }
 
   /** Returns the executor of an owner. */
   public static CallbackExecutor of(ProcessResources owner) {
@@ -78,14 +82,13 @@ public final class CallbackExecutor implements Executor {
    * @param starter starts the batch. An event loop first reads its other connections, whose tasks
    *     then join the batch
    */
-  public static void collect(Runnable producer, Executor starter) {
-    CallbackExecutor executor = INSTANCE.get();
-    COLLECTING.set(executor);
+  public void collect(Runnable producer, Executor starter) {
+    COLLECTING.set(this);
     try {
       producer.run();
     } finally {
       COLLECTING.set(null);
-      starter.execute(executor::fillDuty);
+      starter.execute(this::fillDuty);
     }
   }
 

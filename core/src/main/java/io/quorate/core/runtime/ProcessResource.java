@@ -8,20 +8,20 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /** A kind of object of which each {@link ProcessResources} has one, created on first use. */
 public final class ProcessResource<T> {
-  final Supplier<T> factory;
+  final Function<ProcessResources, T> factory;
   final Consumer<? super T> closer;
 
   /** Defines a resource that needs no closing. */
-  public ProcessResource(Supplier<T> factory) {
+  public ProcessResource(Function<ProcessResources, T> factory) {
     this(factory, _ -> {});
   }
 
   /** Defines a resource whose threads exit after {@code closer} was called. */
-  public ProcessResource(Supplier<T> factory, Consumer<? super T> closer) {
+  public ProcessResource(Function<ProcessResources, T> factory, Consumer<? super T> closer) {
     this.factory = factory;
     this.closer = closer;
   }
@@ -29,24 +29,20 @@ public final class ProcessResource<T> {
   /** Defines a {@link WorkerPool}. */
   public static ProcessResource<WorkerPool> workers(String name, int threads, Duration stuckAfter) {
     return new ProcessResource<>(
-        () -> new WorkerPool(name, threads, stuckAfter), WorkerPool::releaseThreads);
+        owner -> new WorkerPool(owner, name, threads, stuckAfter), WorkerPool::releaseThreads);
   }
 
   /** Defines a {@linkplain ThreadPools#cached pool that starts every task immediately}. */
   public static ProcessResource<ExecutorService> cached(String name) {
     // A shutdown would reject the last tasks of a replica that hung while it was closed.
     return new ProcessResource<>(
-        () -> ThreadPools.cached(name),
+        owner -> ThreadPools.cached(owner, name),
         pool -> ((ThreadPoolExecutor) pool).setKeepAliveTime(0, TimeUnit.SECONDS));
   }
 
   /** Defines a {@linkplain ThreadPools#timer timer}. */
   public static ProcessResource<ScheduledExecutorService> timer(String name) {
-    return new ProcessResource<>(() -> ThreadPools.timer(name), ExecutorService::shutdownNow);
-  }
-
-  /** Returns the object of the {@linkplain ProcessResources#current current owner}. */
-  public T get() {
-    return ProcessResources.current().get(this);
+    return new ProcessResource<>(
+        owner -> ThreadPools.timer(owner, name), ExecutorService::shutdownNow);
   }
 }

@@ -13,23 +13,18 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Owns the pools, timers, connections and budgets that groups share. Thread-safe.
  *
- * <p>The plugin interfaces have no parameter for an owner, so code finds it through its thread: a
- * replica or client is created within {@link #call}, and the threads of an owner belong to it. An
- * object that application threads call must keep the owner that created it.
+ * <p>Components receive their owner as a constructor argument. The module of a plugin can inject
+ * it.
  */
 public final class ProcessResources {
-  /** The owner for all threads that have no other. It is never closed. */
+  /** The owner for tools, and for the applications that create none. It is never closed. */
   public static final ProcessResources SHARED =
       new ProcessResources(
           Runtime.getRuntime().availableProcessors(), Runtime.getRuntime().maxMemory());
-
-  private static final ThreadLocal<@Nullable ProcessResources> CURRENT = new ThreadLocal<>();
 
   private final int processors;
   private final long heapBytes;
@@ -45,38 +40,12 @@ public final class ProcessResources {
     this.heapBytes = heapBytes;
   }
 
-  /** Returns the owner for which the calling thread works. */
-  public static ProcessResources current() {
-    ProcessResources owner = CURRENT.get();
-    return owner == null ? SHARED : owner;
-  }
-
   public int processors() {
     return processors;
   }
 
   public long heapBytes() {
     return heapBytes;
-  }
-
-  /** Runs a task on the calling thread, with this as the current owner. */
-  public <T> T call(Supplier<T> task) {
-    ProcessResources previous = CURRENT.get();
-    CURRENT.set(this);
-    try {
-      return task.get();
-    } finally {
-      CURRENT.set(previous);
-    }
-  }
-
-  /** Like {@link #call}, without a result. */
-  public void run(Runnable task) {
-    var _ =
-        call(() -> {
-          task.run();
-          return true;
-        });
   }
 
   /** Returns this owner's object of a kind. */
@@ -94,7 +63,7 @@ public final class ProcessResources {
   }
 
   private <T> T create(ProcessResource<T> resource) {
-    T value = call(resource.factory);
+    T value = resource.factory.apply(this);
     created.put(resource, value);
     synchronized (closers) {
       if (!closed) {
@@ -106,10 +75,10 @@ public final class ProcessResources {
     return value;
   }
 
-  /** Returns a factory whose threads belong to this owner. */
+  /** Returns a factory of threads for which {@link #close} waits. */
   public ThreadFactory own(ThreadFactory factory) {
     return task -> {
-      Thread thread = factory.newThread(() -> run(task));
+      Thread thread = factory.newThread(task);
       threads.add(thread);
       return thread;
     };

@@ -12,17 +12,20 @@ public final class SharedTimer {
   private static final ProcessResource<SharedTimer> INSTANCE =
       new ProcessResource<>(SharedTimer::new, each -> each.timer.shutdownNow());
 
-  private final ScheduledThreadPoolExecutor timer =
-      new ScheduledThreadPoolExecutor(
-          1, ThreadPools.sharedFactory("quorate-timer"), new ThreadPoolExecutor.DiscardPolicy());
+  private final ScheduledThreadPoolExecutor timer;
 
-  private SharedTimer() {
+  private SharedTimer(ProcessResources owner) {
+    timer =
+        new ScheduledThreadPoolExecutor(
+            1,
+            ThreadPools.sharedFactory(owner, "quorate-timer"),
+            new ThreadPoolExecutor.DiscardPolicy());
     timer.setRemoveOnCancelPolicy(true);
   }
 
-  /** Returns the timer of the current owner. */
-  public static SharedTimer get() {
-    return INSTANCE.get();
+  /** Returns the timer of an owner. */
+  public static SharedTimer of(ProcessResources owner) {
+    return owner.get(INSTANCE);
   }
 
   /** Runs a task after a delay. The task must not block, log or call application code. */

@@ -11,16 +11,15 @@ import java.util.List;
 import java.util.concurrent.Future;
 
 /**
- * Runs actors on the threads of the {@link ProcessResources} that created this host, with one
- * {@link WorkerPool} for each {@link Actor.Workload}. Other threads may also run an actor inline
- * ({@link ActorHost.Handle#wakeHere}), because waking a thread often costs more than the actor's
- * work.
+ * Runs actors on the threads of a {@link ProcessResources}, with one {@link WorkerPool} for each
+ * {@link Actor.Workload}. Other threads may also run an actor inline ({@link
+ * ActorHost.Handle#wakeHere}), because waking a thread often costs more than the actor's work.
  */
 public final class ThreadHost implements ActorHost {
   private static final ProcessResource<WakeUpPacer> ROUTINE_WORK =
-      new ProcessResource<>(() -> new WakeUpPacer(/* perSecond= */ 100, Duration.ofSeconds(5)));
+      new ProcessResource<>(_ -> new WakeUpPacer(/* perSecond= */ 100, Duration.ofSeconds(5)));
   private static final ProcessResource<WakeUpPacer> POLLS =
-      new ProcessResource<>(() -> new WakeUpPacer(/* perSecond= */ 40, Duration.ofMinutes(1)));
+      new ProcessResource<>(_ -> new WakeUpPacer(/* perSecond= */ 40, Duration.ofMinutes(1)));
   private static final ProcessResource<Pools> POOLS =
       new ProcessResource<>(Pools::create, Pools::releaseThreads);
 
@@ -30,16 +29,17 @@ public final class ThreadHost implements ActorHost {
       WorkerPool disk,
       WorkerPool slowDisk,
       WorkerPool slow) {
-    static Pools create() {
-      int processors = ProcessResources.current().processors();
+    static Pools create(ProcessResources owner) {
+      int processors = owner.processors();
       // The number of blocking calls, such as the fsyncs of different groups, that can overlap.
       int blocking = Math.max(16, processors);
       return new Pools(
-          new WorkerPool("quorate-protocol", Math.max(3, processors), Duration.ofMillis(100)),
-          new WorkerPool("quorate-general", Math.max(4, processors), Duration.ofMillis(100)),
-          new WorkerPool("quorate-disk", blocking, Duration.ofMillis(400)),
-          new WorkerPool("quorate-slow-disk", blocking, Duration.ofMillis(400)),
-          new WorkerPool("quorate-slow", blocking, Duration.ofMillis(400)));
+          new WorkerPool(
+              owner, "quorate-protocol", Math.max(3, processors), Duration.ofMillis(100)),
+          new WorkerPool(owner, "quorate-general", Math.max(4, processors), Duration.ofMillis(100)),
+          new WorkerPool(owner, "quorate-disk", blocking, Duration.ofMillis(400)),
+          new WorkerPool(owner, "quorate-slow-disk", blocking, Duration.ofMillis(400)),
+          new WorkerPool(owner, "quorate-slow", blocking, Duration.ofMillis(400)));
     }
 
     void releaseThreads() {
@@ -62,20 +62,23 @@ public final class ThreadHost implements ActorHost {
 
   private final Clock clock;
   private final Pools pools;
-  private final ProcessResources resources = ProcessResources.current();
+  private final ProcessResources resources;
+  private final SharedTimer timer;
   private final ReplicaContext context;
 
   /** Creates a host that reads {@code clock} each time it runs an actor. */
-  public ThreadHost(Clock clock) {
-    this(clock, ReplicaContext.NONE);
+  public ThreadHost(ProcessResources resources, Clock clock) {
+    this(resources, clock, ReplicaContext.NONE);
   }
 
   /** Creates a host for the actors of one replica. */
-  public ThreadHost(Clock clock, ReplicaContext context) {
-    this(clock, context, POOLS.get());
+  public ThreadHost(ProcessResources resources, Clock clock, ReplicaContext context) {
+    this(resources, clock, context, resources.get(POOLS));
   }
 
-  ThreadHost(Clock clock, ReplicaContext context, Pools pools) {
+  ThreadHost(ProcessResources resources, Clock clock, ReplicaContext context, Pools pools) {
+    this.resources = resources;
+    this.timer = SharedTimer.of(resources);
     this.context = context;
     this.clock = clock;
     this.pools = pools;
@@ -83,19 +86,16 @@ public final class ThreadHost implements ActorHost {
 
   @Override
   public Handle host(String name, Actor actor, FailureHandler onFailure) {
-    ActorRunner runner =
-        resources.call(() -> new ActorRunner(name, context, actor, onFailure, clock, pools));
+    ActorRunner runner = new ActorRunner(name, context, actor, onFailure, clock, pools, timer);
     runner.wake();
     return runner;
   }
 
   @Override
   public Runnable schedule(long delayNanos, Runnable task) {
-    Future<?> timer =
-        resources
-            .call(SharedTimer::get)
-            .schedule(delayNanos, () -> pools.general().execute(context.wrap(task)));
-    return () -> timer.cancel(false);
+    Future<?> scheduled =
+        timer.schedule(delayNanos, () -> pools.general().execute(context.wrap(task)));
+    return () -> scheduled.cancel(false);
   }
 
   @Override

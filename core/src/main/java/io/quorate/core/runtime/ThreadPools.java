@@ -24,7 +24,7 @@ public final class ThreadPools {
   private ThreadPools() {}
 
   /** Returns a pool that runs up to {@code threadsMax} tasks concurrently and queues the rest. */
-  public static ExecutorService bounded(String name, int threadsMax) {
+  public static ExecutorService bounded(ProcessResources owner, String name, int threadsMax) {
     ThreadPoolExecutor pool =
         new ThreadPoolExecutor(
             threadsMax,
@@ -32,26 +32,27 @@ public final class ThreadPools {
             KEEP_ALIVE_SECONDS,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
-            factory(name));
+            factory(owner, name));
     pool.allowCoreThreadTimeOut(true);
     return pool;
   }
 
   /** Returns a pool that starts every task immediately. The caller must limit their number. */
-  public static ExecutorService cached(String name) {
+  public static ExecutorService cached(ProcessResources owner, String name) {
     return new ThreadPoolExecutor(
         0,
         Integer.MAX_VALUE,
         KEEP_ALIVE_SECONDS,
         TimeUnit.SECONDS,
         new SynchronousQueue<>(),
-        factory(name));
+        factory(owner, name));
   }
 
   /** Returns a single-threaded scheduler for tasks that do not block. */
-  public static ScheduledExecutorService timer(String name) {
+  public static ScheduledExecutorService timer(ProcessResources owner, String name) {
     ScheduledThreadPoolExecutor timer =
-        new ScheduledThreadPoolExecutor(1, factory(name), new ThreadPoolExecutor.DiscardPolicy());
+        new ScheduledThreadPoolExecutor(
+            1, factory(owner, name), new ThreadPoolExecutor.DiscardPolicy());
     timer.setRemoveOnCancelPolicy(true);
     timer.setKeepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
     timer.allowCoreThreadTimeOut(true);
@@ -71,8 +72,8 @@ public final class ThreadPools {
   }
 
   /** Like {@link #factory}, for threads that keep no state of the thread that creates them. */
-  public static ThreadFactory sharedFactory(String name) {
-    return ProcessResources.current().own(task -> newSharedThread(name, task));
+  public static ThreadFactory sharedFactory(ProcessResources owner, String name) {
+    return owner.own(task -> newSharedThread(name, task));
   }
 
   private static Thread newSharedThread(String name, Runnable task) {
@@ -86,9 +87,8 @@ public final class ThreadPools {
     return thread;
   }
 
-  /** Returns a factory of daemon threads that belong to the current {@link ProcessResources}. */
-  public static ThreadFactory factory(String name) {
-    return ProcessResources.current()
-        .own(Thread.ofPlatform().daemon().name(name + "-", 0).factory());
+  /** Returns a factory of daemon threads that belong to the given owner. */
+  public static ThreadFactory factory(ProcessResources owner, String name) {
+    return owner.own(Thread.ofPlatform().daemon().name(name + "-", 0).factory());
   }
 }

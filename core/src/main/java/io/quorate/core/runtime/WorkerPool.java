@@ -30,7 +30,7 @@ public final class WorkerPool implements Executor {
   private static final int WAKING_MAX = 2;
 
   private final ThreadFactory threads;
-  private final SharedTimer timer = SharedTimer.get();
+  private final SharedTimer timer;
   private final int parallelism;
   private final long sampleNanos;
   private volatile long keepAliveNanos;
@@ -53,12 +53,18 @@ public final class WorkerPool implements Executor {
    * @param parallelism the maximum number of threads while no task is stuck
    * @param stuckAfter how long a task may keep others waiting before its thread is replaced
    */
-  public WorkerPool(String name, int parallelism, Duration stuckAfter) {
-    this(name, parallelism, stuckAfter, KEEP_ALIVE);
+  public WorkerPool(ProcessResources owner, String name, int parallelism, Duration stuckAfter) {
+    this(owner, name, parallelism, stuckAfter, KEEP_ALIVE);
   }
 
-  WorkerPool(String name, int parallelism, Duration stuckAfter, Duration keepAlive) {
-    this.threads = ThreadPools.sharedFactory(name);
+  WorkerPool(
+      ProcessResources owner,
+      String name,
+      int parallelism,
+      Duration stuckAfter,
+      Duration keepAlive) {
+    this.threads = ThreadPools.sharedFactory(owner, name);
+    this.timer = SharedTimer.of(owner);
     this.parallelism = parallelism;
     this.sampleNanos = stuckAfter.toNanos() / SAMPLES_UNTIL_STUCK;
     this.keepAliveNanos = keepAlive.toNanos();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.error.Closed;
+import io.quorate.core.runtime.ProcessResources;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -102,10 +103,13 @@ class ResponseFutureTest {
 
   @Test
   void completesEvenIfExecutorIsShutDown() {
-    ResponseFuture<String> refused =
-        new ResponseFuture<>(task -> {
+    Executor shutDown =
+        _ -> {
           throw new RejectedExecutionException("shut down");
-        });
+        };
+    ClientOptions options =
+        ClientOptions.DEFAULT.withCallbacks(shutDown).ownedBy(ProcessResources.SHARED);
+    ResponseFuture<String> refused = new ResponseFuture<>(options.callbacks());
     CompletableFuture<String> more = refused.thenApply(one -> one + "!");
     refused.setResult("a");
     assertThat(more.join()).isEqualTo("a!");

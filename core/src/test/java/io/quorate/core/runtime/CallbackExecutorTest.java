@@ -15,19 +15,20 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 final class CallbackExecutorTest {
-  private static final Executor EXECUTOR = CallbackExecutor.CURRENT;
+  private static final Executor EXECUTOR = CallbackExecutor.SHARED;
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int TASKS = 2_000;
 
   private static <T> List<T> runBatch(Supplier<T> task) {
     List<CompletableFuture<T>> results = new ArrayList<>();
-    CallbackExecutor.collect(
-        () -> {
-          for (int i = 0; i < TASKS; i++) {
-            results.add(CompletableFuture.supplyAsync(task, EXECUTOR));
-          }
-        },
-        Runnable::run);
+    CallbackExecutor.of(ProcessResources.SHARED)
+        .collect(
+            () -> {
+              for (int i = 0; i < TASKS; i++) {
+                results.add(CompletableFuture.supplyAsync(task, EXECUTOR));
+              }
+            },
+            Runnable::run);
     assertThat(CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new)))
         .succeedsWithin(TIMEOUT);
     return results.stream().map(CompletableFuture::join).toList();
@@ -90,7 +91,8 @@ final class CallbackExecutorTest {
           throw new IllegalStateException();
         };
     assertThatIllegalStateException()
-        .isThrownBy(() -> CallbackExecutor.collect(producer, Runnable::run));
+        .isThrownBy(
+            () -> CallbackExecutor.of(ProcessResources.SHARED).collect(producer, Runnable::run));
     assertThat(result).succeedsWithin(TIMEOUT);
   }
 }

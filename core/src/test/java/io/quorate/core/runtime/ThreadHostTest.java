@@ -28,17 +28,22 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class ThreadHostTest {
-  private final ThreadHost host = new ThreadHost(new SystemClock());
+  private final ThreadHost host = new ThreadHost(ProcessResources.SHARED, new SystemClock());
 
   private final Thread testThread = Thread.currentThread();
 
   /** A host whose threads exit as soon as they are idle. */
   private final ThreadHost noLingerHost =
-      hostOn(new WorkerPool("test", 1, Duration.ofDays(1), Duration.ofNanos(1)));
+      hostOn(
+          new WorkerPool(
+              ProcessResources.SHARED, "test", 1, Duration.ofDays(1), Duration.ofNanos(1)));
 
   private static ThreadHost hostOn(WorkerPool pool) {
     return new ThreadHost(
-        new SystemClock(), ReplicaContext.NONE, new ThreadHost.Pools(pool, pool, pool, pool, pool));
+        ProcessResources.SHARED,
+        new SystemClock(),
+        ReplicaContext.NONE,
+        new ThreadHost.Pools(pool, pool, pool, pool, pool));
   }
 
   private static Handle start(ThreadHost host, String name, Runnable turn) {
@@ -53,7 +58,8 @@ class ThreadHostTest {
 
   @Test
   void busyActorsTakeTurnsOnFewThreads() throws Exception {
-    ThreadHost small = hostOn(new WorkerPool("test", 2, Duration.ofDays(1)));
+    ThreadHost small =
+        hostOn(new WorkerPool(ProcessResources.SHARED, "test", 2, Duration.ofDays(1)));
     Set<Thread> threads = ConcurrentHashMap.newKeySet();
     CountDownLatch served = new CountDownLatch(1_000);
     List<Handle> handles = new ArrayList<>();
@@ -98,8 +104,8 @@ class ThreadHostTest {
 
   @Test
   void slowDiskDoesNotWaitBehindSlowStateMachines() throws Exception {
-    WorkerPool free = new WorkerPool("test", 1, Duration.ofDays(1));
-    WorkerPool occupied = new WorkerPool("test", 1, Duration.ofDays(1));
+    WorkerPool free = new WorkerPool(ProcessResources.SHARED, "test", 1, Duration.ofDays(1));
+    WorkerPool occupied = new WorkerPool(ProcessResources.SHARED, "test", 1, Duration.ofDays(1));
     Semaphore release = new Semaphore(0);
     occupied.execute(release::acquireUninterruptibly);
     CountDownLatch synced = new CountDownLatch(6);
@@ -119,7 +125,7 @@ class ThreadHostTest {
         };
     var pools = new ThreadHost.Pools(free, free, free, free, occupied);
     Handle handle =
-        new ThreadHost(new SystemClock(), ReplicaContext.NONE, pools)
+        new ThreadHost(ProcessResources.SHARED, new SystemClock(), ReplicaContext.NONE, pools)
             .host("log", writer, failure -> {});
     try {
       assertThat(synced.await(20, TimeUnit.SECONDS)).isTrue();
@@ -142,7 +148,8 @@ class ThreadHostTest {
 
   @Test
   void actorsDoNotShareNameClassLoaderOrInterrupt() throws Exception {
-    ThreadHost single = hostOn(new WorkerPool("test", 1, Duration.ofDays(1)));
+    ThreadHost single =
+        hostOn(new WorkerPool(ProcessResources.SHARED, "test", 1, Duration.ofDays(1)));
     BlockingQueue<List<Object>> seen = new LinkedBlockingQueue<>();
     Runnable turn =
         () -> {
@@ -343,7 +350,8 @@ class ThreadHostTest {
             return Long.MAX_VALUE;
           }
         };
-    Handle handle = new ThreadHost(counting).host("test", actor, failure -> {});
+    Handle handle =
+        new ThreadHost(ProcessResources.SHARED, counting).host("test", actor, failure -> {});
     assertThat(inOrder.take()).isTrue();
     handle.wakeHere();
     assertThat(inOrder.take()).isTrue();

@@ -24,6 +24,7 @@ import io.quorate.core.snapshot.SnapshotDownloadInfo;
 import io.quorate.node.plugin.NotAllowed;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -101,9 +102,14 @@ public record AdminRequest<T>(BiConsumer<Gateway, ReplySink> send, Function<byte
     return null;
   }
 
-  /** Sends the request. If it is refused, the future fails with a {@code ConsensusException}. */
+  /** Like {@link #sendTo(Gateway, Executor)}, for a caller whose callbacks never block. */
   public CompletableFuture<T> sendTo(Gateway replica) {
-    var response = new ResponseFuture<T>(ClientOptions.DEFAULT.callbacks());
+    return sendTo(replica, ClientOptions.DIRECT);
+  }
+
+  /** Sends the request. If it is refused, the future fails with a {@code ConsensusException}. */
+  public CompletableFuture<T> sendTo(Gateway replica, Executor callbacks) {
+    var response = new ResponseFuture<T>(callbacks);
     send.accept(
         replica,
         ReplyUtils.sink(

@@ -3,6 +3,7 @@
 package io.quorate.node.client;
 
 import io.quorate.core.runtime.ProcessResource;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.runtime.ThreadPools;
 import java.lang.ref.PhantomReference;
 import java.lang.ref.Reference;
@@ -18,17 +19,15 @@ import org.slf4j.LoggerFactory;
  */
 final class DroppedSessions {
   static final ProcessResource<DroppedSessions> RESOURCE =
-      new ProcessResource<>(DroppedSessions::start, sessions -> sessions.thread.interrupt());
+      new ProcessResource<>(DroppedSessions::new, sessions -> sessions.thread.interrupt());
 
   private final ReferenceQueue<Object> unreachable = new ReferenceQueue<>();
   private final Map<Reference<?>, Runnable> closers = new ConcurrentHashMap<>();
-  private final Thread thread =
-      ThreadPools.sharedFactory("quorate-dropped-sessions").newThread(this::run);
+  private final Thread thread;
 
-  private static DroppedSessions start() {
-    var sessions = new DroppedSessions();
-    sessions.thread.start();
-    return sessions;
+  private DroppedSessions(ProcessResources owner) {
+    thread = ThreadPools.sharedFactory(owner, "quorate-dropped-sessions").newThread(this::run);
+    thread.start();
   }
 
   void register(Object handle, Runnable closer) {

@@ -7,7 +7,6 @@ import io.quorate.api.NodeId;
 import io.quorate.core.client.ExpectedHistory;
 import io.quorate.core.client.ReplicaConnector;
 import io.quorate.core.port.Gateway;
-import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
@@ -23,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Connects the client of a group through a {@link Network}. */
-public record NetworkConnector(GroupId group, Network network, ProcessResources resources)
-    implements ReplicaConnector {
+public record NetworkConnector(GroupId group, Network network) implements ReplicaConnector {
   private static final Logger LOG = ReplicaLogger.of(NetworkConnector.class);
 
   /** Converts addresses to the form that the client uses. */
@@ -58,10 +56,9 @@ public record NetworkConnector(GroupId group, Network network, ProcessResources 
 
   @Override
   public Connection connect(String address, ExpectedHistory expected) {
-    return resources.call(() -> {
-      RemoteReplica replica = network.connect(group, Endpoint.parse(address));
-      return new RemoteConnection(replica, replica.gateway(expected));
-    });
+
+    RemoteReplica replica = network.connect(group, Endpoint.parse(address));
+    return new RemoteConnection(replica, replica.gateway(expected));
   }
 
   @Override

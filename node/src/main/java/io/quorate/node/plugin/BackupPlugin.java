@@ -2,6 +2,7 @@
 
 package io.quorate.node.plugin;
 
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.node.config.ConfigSection;
 
 /** Provides backup storage other than directories. Loaded with {@link java.util.ServiceLoader}. */
@@ -15,7 +16,7 @@ public interface BackupPlugin {
      *
      * @throws StartException if the location cannot be used
      */
-    BackupStore open();
+    BackupStore open(ProcessResources resources);
   }
 
   /** Returns the address scheme that this plugin handles, without {@code ://}. */

@@ -74,7 +74,7 @@ public final class BackupStoreResolver {
     int separator = address.indexOf(SEPARATOR);
     if (separator < 0) {
       Path directory = parsePath(address);
-      return () -> new FileBackups(directory);
+      return _ -> new FileBackups(directory);
     }
     String scheme = address.substring(0, separator);
     List<String> known = new ArrayList<>();

@@ -5,6 +5,7 @@ package io.quorate.node.replica;
 import io.quorate.api.GroupId;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.runtime.ProcessResource;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.Network.RemoteReplica;
@@ -34,11 +35,13 @@ public final class BackendSwitchConnections implements AutoCloseable {
 
   private final GroupId group;
   private final Network network;
+  private final ProcessResources resources;
   private final Map<Endpoint, RemoteReplica> connections = new TreeMap<>();
   private @Nullable Future<?> idleTimeout;
   private boolean closed;
 
-  public BackendSwitchConnections(GroupId group, Network network) {
+  public BackendSwitchConnections(GroupId group, Network network, ProcessResources resources) {
+    this.resources = resources;
     this.group = group;
     this.network = network;
   }
@@ -48,7 +51,7 @@ public final class BackendSwitchConnections implements AutoCloseable {
       throw new IllegalStateException("the replica is closed");
     }
     cancelTimeout();
-    idleTimeout = TIMER.get().schedule(this::disconnect, IDLE_SECONDS, TimeUnit.SECONDS);
+    idleTimeout = resources.get(TIMER).schedule(this::disconnect, IDLE_SECONDS, TimeUnit.SECONDS);
     try {
       return connections
           .computeIfAbsent(address, to -> network.connectAsReplica(group, to))

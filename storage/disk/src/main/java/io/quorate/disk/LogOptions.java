@@ -3,6 +3,7 @@
 package io.quorate.disk;
 
 import io.quorate.core.check.Check;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.disk.segments.SegmentOptions;
 import org.jspecify.annotations.Nullable;
 
@@ -18,18 +19,21 @@ import org.jspecify.annotations.Nullable;
  * @param recycledLogFiles the number of retired write-ahead logs or segments kept for reuse.
  *     Syncing is cheaper if the file does not grow.
  * @param segmentBytes the size of one segment
+ * @param resources the owner of the threads that allocate segments
  */
 public record LogOptions(
     @Nullable LogStorageType kind,
     boolean sync,
     long memtableBytes,
     int recycledLogFiles,
-    long segmentBytes) {
+    long segmentBytes,
+    ProcessResources resources) {
   /**
    * The defaults: segments for a new log, sync enabled, two recycled files, and 64 MiB memtables
    * and segments.
    */
-  public static final LogOptions DEFAULT = new LogOptions(null, true, 64L << 20, 2, 64L << 20);
+  public static final LogOptions DEFAULT =
+      new LogOptions(null, true, 64L << 20, 2, 64L << 20, ProcessResources.SHARED);
 
   /** Rejects invalid segment sizes, and memtable sizes that RocksDB would silently adjust. */
   public LogOptions {
@@ -49,20 +53,25 @@ public record LogOptions(
 
   /** Returns a copy with the given format. */
   public LogOptions withKind(LogStorageType other) {
-    return new LogOptions(other, sync, memtableBytes, recycledLogFiles, segmentBytes);
+    return new LogOptions(other, sync, memtableBytes, recycledLogFiles, segmentBytes, resources);
   }
 
   /** Returns a copy with the given memtable size. */
   public LogOptions withMemtableBytes(long bytes) {
-    return new LogOptions(kind, sync, bytes, recycledLogFiles, segmentBytes);
+    return new LogOptions(kind, sync, bytes, recycledLogFiles, segmentBytes, resources);
   }
 
   /** Returns a copy with the given segment size. */
   public LogOptions withSegmentBytes(long bytes) {
-    return new LogOptions(kind, sync, memtableBytes, recycledLogFiles, bytes);
+    return new LogOptions(kind, sync, memtableBytes, recycledLogFiles, bytes, resources);
+  }
+
+  /** Returns a copy that uses the threads of the given owner. */
+  public LogOptions withResources(ProcessResources owner) {
+    return new LogOptions(kind, sync, memtableBytes, recycledLogFiles, segmentBytes, owner);
   }
 
   SegmentOptions segments() {
-    return new SegmentOptions(sync, segmentBytes, recycledLogFiles);
+    return new SegmentOptions(sync, segmentBytes, recycledLogFiles, resources);
   }
 }

@@ -4,6 +4,7 @@ package io.quorate.grpc.client;
 
 import io.quorate.api.GroupId;
 import io.quorate.grpc.BearerToken;
+import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.TransportLimits;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param replica whether the client is a replica of the group
  */
 public record ClientConfig(
+    EventLoops loops,
     @Nullable GroupId group,
     @Nullable TlsFiles tls,
     @Nullable BearerToken token,

@@ -21,7 +21,6 @@ import io.quorate.core.session.Nonce;
 import io.quorate.core.session.SessionSlots;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
-import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.codec.Frame;
 import io.quorate.grpc.codec.FrameListener;
@@ -68,6 +67,7 @@ final class ClientStream extends FrameListener {
   }
 
   private final ClientConfig config;
+  private final CallbackExecutor callbacks;
   private final Endpoint endpoint;
   private final @Nullable ExpectedHistory expected;
   private final CloseListener owner;
@@ -111,6 +111,7 @@ final class ClientStream extends FrameListener {
       AtomicInteger replicaMessageBytesMax,
       CloseListener owner) {
     this.config = config;
+    this.callbacks = CallbackExecutor.of(config.loops().resources());
     this.endpoint = endpoint;
     this.expected = expected;
     this.member = member;
@@ -148,7 +149,7 @@ final class ClientStream extends FrameListener {
     }
     sender.attach(stream);
     String late = "the handshake did not complete within " + handshakeTimeout.toMillis() + " ms";
-    Future<?> timeout = EventLoops.get().schedule(() -> end(late), handshakeTimeout.toNanos());
+    Future<?> timeout = config.loops().schedule(() -> end(late), handshakeTimeout.toNanos());
     var _ = handshake.whenComplete((_, _) -> timeout.cancel(false));
     if (expected == null) {
       sendHello();
@@ -362,7 +363,7 @@ final class ClientStream extends FrameListener {
 
   @Override
   protected void onRecords(RecordBatch responses) {
-    CallbackExecutor.collect(() -> deliver(responses), EventLoops.get().serial());
+    callbacks.collect(() -> deliver(responses), config.loops().serial());
     Objects.requireNonNull(wire).request();
   }
 
@@ -409,7 +410,7 @@ final class ClientStream extends FrameListener {
     Objects.requireNonNull(lease).onEstablished();
     connectedNanos = System.nanoTime();
     handshake.complete(found);
-    sender.open(EventLoops.get().current());
+    sender.open(config.loops().current());
     stream.request();
   }
 

@@ -57,7 +57,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   private final @Nullable ExpectedHistory expected;
   private final ConnectionTarget target;
   private final Backoff backoff;
-  private final ChannelPool channels = ChannelPool.clients();
+  private final ChannelPool channels;
 
   /** Outlives a stream, whose first calls are queued before the replica announces its limit. */
   private final AtomicInteger replicaMessageBytesMax;
@@ -88,6 +88,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
    */
   public GrpcGateway(ClientConfig config, Endpoint endpoint, @Nullable ExpectedHistory expected) {
     this.config = config;
+    this.channels = ChannelPool.clients(config.loops());
     this.endpoint = endpoint;
     this.expected = expected;
     target =

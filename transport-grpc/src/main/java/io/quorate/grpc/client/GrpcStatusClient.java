@@ -18,7 +18,6 @@ import io.quorate.core.group.GroupPast;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.runtime.ProcessResources;
 import io.quorate.grpc.BearerToken;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
@@ -54,7 +53,7 @@ import org.jspecify.annotations.Nullable;
 public final class GrpcStatusClient {
   private static final int MESSAGE_BYTES_MAX = 16 << 20;
 
-  private final ProcessResources resources = ProcessResources.current();
+  private final EventLoops loops;
   private final @Nullable TlsFiles tls;
   private final @Nullable GroupId group;
   private final @Nullable BearerToken token;
@@ -71,10 +70,12 @@ public final class GrpcStatusClient {
    *     there is one, all requests must go to its address
    */
   public GrpcStatusClient(
+      EventLoops loops,
       @Nullable TlsFiles tls,
       @Nullable GroupId group,
       @Nullable BearerToken token,
       @Nullable GrpcGateway gateway) {
+    this.loops = loops;
     this.gateway = gateway;
     this.token = token;
     this.tls = tls;
@@ -140,7 +141,7 @@ public final class GrpcStatusClient {
       Q message,
       Function<R, T> decode) {
     CompletableFuture<T> future = new CompletableFuture<>();
-    EventLoops loops = resources.call(EventLoops::get);
+
     if (loops.group().isShuttingDown()) {
       return CompletableFuture.failedFuture(new IOException("the runtime is closed"));
     }
@@ -165,15 +166,15 @@ public final class GrpcStatusClient {
       send.accept(shared, () -> {});
       return future;
     }
-    resources.run(() ->
-        GrpcChannelFactory.open(
-            endpoint,
-            0,
-            tls,
-            token,
-            MESSAGE_BYTES_MAX,
-            channel -> send.accept(channel, () -> release(channel)),
-            status -> future.completeExceptionally(failure(endpoint, status, new Metadata()))));
+    GrpcChannelFactory.open(
+        loops,
+        endpoint,
+        0,
+        tls,
+        token,
+        MESSAGE_BYTES_MAX,
+        channel -> send.accept(channel, () -> release(channel)),
+        status -> future.completeExceptionally(failure(endpoint, status, new Metadata())));
     return future;
   }
 

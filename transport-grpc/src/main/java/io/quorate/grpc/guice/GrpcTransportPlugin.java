@@ -3,6 +3,7 @@
 package io.quorate.grpc.guice;
 
 import com.google.inject.Module;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.grpc.BearerToken;
 import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.TlsFiles;
@@ -48,7 +49,10 @@ public final class GrpcTransportPlugin implements TransportPlugin {
   @Override
   public Module configure(ConfigSection section, @Nullable TlsSettings tls) {
     GrpcSettings settings = read(section, tls);
-    return binder -> binder.bind(Network.class).toInstance(new GrpcNetwork(settings));
+    return binder -> {
+      var resources = binder.getProvider(ProcessResources.class);
+      binder.bind(Network.class).toProvider(() -> new GrpcNetwork(settings, resources.get()));
+    };
   }
 
   static GrpcSettings read(ConfigSection section, @Nullable TlsSettings tls) {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChannelPool {
   private static final ProcessResource<ChannelPool> CLIENTS =
-      new ProcessResource<>(ChannelPool::new);
+      new ProcessResource<>(owner -> new ChannelPool(EventLoops.of(owner)));
   private static final long SPARE_NANOS = 1_000_000_000;
 
   /** A connector, and the keys of the members that use it. */
@@ -35,12 +35,16 @@ public final class ChannelPool {
 
   private final Map<ConnectionTarget, List<Slot>> slots = new HashMap<>(); // guarded by this
   private final Map<ConnectionTarget, ManagedChannel> spares = new ConcurrentHashMap<>();
-  private final EventLoops loops = EventLoops.get();
+  private final EventLoops loops;
   private final WakeUpPacer wakeUps = new WakeUpPacer();
 
-  /** Returns the pool for all clients of the current owner. */
-  public static ChannelPool clients() {
-    return CLIENTS.get();
+  public ChannelPool(EventLoops loops) {
+    this.loops = loops;
+  }
+
+  /** Returns the pool for all clients that use the given loops. */
+  public static ChannelPool clients(EventLoops loops) {
+    return loops.resources().get(CLIENTS);
   }
 
   /** Returns the schedule in which the groups of this pool react to a change in a peer process. */

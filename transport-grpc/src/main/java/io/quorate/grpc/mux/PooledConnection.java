@@ -43,6 +43,7 @@ final class PooledConnection {
   private static final Status NOT_THE_DIALER =
       Status.UNIMPLEMENTED.withDescription("only the dialer may open streams");
 
+  private final EventLoops loops;
   private final ManagedChannel channel;
   private final ConnectionTarget target;
   private final Map<StreamType, SharedStream> streams = new EnumMap<>(StreamType.class);
@@ -51,7 +52,8 @@ final class PooledConnection {
   private int acceptedUsers;
   private int rejections;
 
-  PooledConnection(ManagedChannel channel, ConnectionTarget target) {
+  PooledConnection(EventLoops loops, ManagedChannel channel, ConnectionTarget target) {
+    this.loops = loops;
     this.target = target;
     this.channel = channel;
   }
@@ -81,7 +83,7 @@ final class PooledConnection {
       streams.put(
           type,
           new SharedStream(
-              type, call, EventLoops.get().serial(), (stream, _) -> stream.close(NOT_THE_DIALER)));
+              type, call, loops, loops.serial(), (stream, _) -> stream.close(NOT_THE_DIALER)));
     }
     Runnable onOpened =
         () -> {
@@ -154,7 +156,7 @@ final class PooledConnection {
     if (!target.peer() && mode == Mode.SHARED) {
       // Let the short calls that have borrowed this connection start and finish.
       closeStreams(Status.CANCELLED.withDescription("closing"));
-      EventLoops.get().scheduleHere(channel::shutdown, BORROW_GRACE_NANOS);
+      loops.scheduleHere(channel::shutdown, BORROW_GRACE_NANOS);
     } else {
       channel.shutdownNow();
     }

@@ -144,12 +144,13 @@ public final class SharedConnector {
     }
     preparing = true;
     GrpcChannelFactory.open(
+        loops,
         target.endpoint(),
         dials++,
         target.tls(),
         target.token(),
         target.messageBytesMax(),
-        channel -> loop.execute(() -> onChannel(new PooledConnection(channel, target))),
+        channel -> loop.execute(() -> onChannel(new PooledConnection(loops, channel, target))),
         status -> loop.execute(() -> onNoChannel(status)));
   }
 

@@ -38,6 +38,7 @@ final class SharedStream implements MessageStream.Listener<List<Packet>> {
 
   final Executor loop;
   final PacketWriter writer;
+  private final EventLoops loops;
   private final StreamType type;
   private final MessageStream<List<Packet>> call;
   private final AtomicLong lastNumber = new AtomicLong();
@@ -64,8 +65,10 @@ final class SharedStream implements MessageStream.Listener<List<Packet>> {
   SharedStream(
       StreamType type,
       MessageStream<List<Packet>> call,
+      EventLoops loops,
       Executor loop,
       BiConsumer<VirtualStream, String> acceptor) {
+    this.loops = loops;
     this.type = type;
     this.call = call;
     this.loop = loop;
@@ -112,9 +115,9 @@ final class SharedStream implements MessageStream.Listener<List<Packet>> {
     if (endStatus != null) {
       return;
     }
-    EventLoops.get().scheduleHere(this::heartbeat, ProcessFailureDetector.INTERVAL_NANOS);
+    loops.scheduleHere(this::heartbeat, ProcessFailureDetector.INTERVAL_NANOS);
     long nowNanos = System.nanoTime();
-    CongestionDetector congestion = EventLoops.get().congestion();
+    CongestionDetector congestion = loops.congestion();
     if (responsive || call.isReady()) {
       writer.write(
           PacketCodec.HEARTBEAT, 0, PacketCodec.encodeLong(congestion.ownDelayNanos(nowNanos)));
@@ -130,7 +133,7 @@ final class SharedStream implements MessageStream.Listener<List<Packet>> {
 
   private void onHeartbeat(long congestionNanos) {
     long nowNanos = System.nanoTime();
-    CongestionDetector congestion = EventLoops.get().congestion();
+    CongestionDetector congestion = loops.congestion();
     congestion.onPeerDelay(congestionNanos, nowNanos);
     congestion.onHeartbeat(detector.silentNanos(nowNanos), streams.size(), nowNanos);
     if (detector.onHeartbeat(nowNanos)) {
@@ -264,8 +267,7 @@ final class SharedStream implements MessageStream.Listener<List<Packet>> {
     try {
       call.close(status);
     } finally {
-      EventLoops.get()
-          .forEachInBatches(List.copyOf(streams.values()), stream -> stream.onEnd(status));
+      loops.forEachInBatches(List.copyOf(streams.values()), stream -> stream.onEnd(status));
     }
   }
 }

@@ -32,12 +32,15 @@ public final class StreamAcceptor extends HandlerRegistry {
     void accept(StreamType type, MessageStream<Frame> stream, Metadata headers);
   }
 
+  private final EventLoops loops;
   private final HandlerRegistry others;
   private final Handler handler;
   private final int messageBytesMax;
   private final Set<SharedStream> open = ConcurrentHashMap.newKeySet();
 
-  public StreamAcceptor(HandlerRegistry others, Handler handler, int messageBytesMax) {
+  public StreamAcceptor(
+      EventLoops loops, HandlerRegistry others, Handler handler, int messageBytesMax) {
+    this.loops = loops;
     this.others = others;
     this.handler = handler;
     this.messageBytesMax = messageBytesMax;
@@ -85,7 +88,8 @@ public final class StreamAcceptor extends HandlerRegistry {
         new SharedStream(
             type,
             call,
-            EventLoops.get().serial(),
+            loops,
+            loops.serial(),
             (stream, group) -> handler.accept(type, stream, GroupHeader.with(headers, group)));
     open.add(shared);
     shared.start(() -> {}, _ -> open.remove(shared));

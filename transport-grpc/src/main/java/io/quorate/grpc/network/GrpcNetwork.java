@@ -10,6 +10,7 @@ import io.quorate.core.port.Gateway;
 import io.quorate.core.port.LocalGateway;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.port.Transport;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.sleep.CongestionDetector;
 import io.quorate.grpc.BearerToken;
@@ -66,11 +67,13 @@ public final class GrpcNetwork implements Network {
   private static final long CONGESTION_POLL_NANOS = 100_000_000;
 
   private final GrpcSettings settings;
+  private final ProcessResources resources;
 
   /** Whether clients introduce themselves as a replica. */
   private volatile boolean callsAsReplica;
 
-  public GrpcNetwork(GrpcSettings settings) {
+  public GrpcNetwork(GrpcSettings settings, ProcessResources resources) {
+    this.resources = resources;
     this.settings = settings;
   }
 
@@ -103,6 +106,7 @@ public final class GrpcNetwork implements Network {
     callsAsReplica = true; // Even without rules, because the leader may have some.
     var serverConfig =
         new ServerConfig(
+            EventLoops.of(resources),
             place.group(),
             place.self(),
             listen,
@@ -140,8 +144,8 @@ public final class GrpcNetwork implements Network {
     }
   }
 
-  private static void awaitEndOfCongestion() {
-    CongestionDetector congestion = EventLoops.get().congestion();
+  private void awaitEndOfCongestion() {
+    CongestionDetector congestion = EventLoops.of(resources).congestion();
     for (long left = CONGESTION_WAIT_NANOS;
         left > 0 && congestion.hadGap(System.nanoTime());
         left -= CONGESTION_POLL_NANOS) {
@@ -185,6 +189,7 @@ public final class GrpcNetwork implements Network {
 
   private PeerConfig peerConfig(Place place, AccessControl access, int generation) {
     return new PeerConfig(
+        EventLoops.of(resources),
         place.group(),
         place.self(),
         UUID.randomUUID(),
@@ -211,14 +216,22 @@ public final class GrpcNetwork implements Network {
       throw new StartException(String.valueOf(e.getMessage()), e);
     }
     return new RemoteReplicaClient(
-        new ClientConfig(group, tls, token, settings.limits(), callsAsReplica), address);
+        new ClientConfig(
+            EventLoops.of(resources), group, tls, token, settings.limits(), callsAsReplica),
+        address);
   }
 
   @Override
   public RemoteReplica connectAsReplica(GroupId group, Endpoint address) {
     // Send no token. As on a peer connection, the replica authenticates only with its certificate.
     var config =
-        new ClientConfig(group, settings.tls(), null, settings.limits(), /* replica= */ true);
+        new ClientConfig(
+            EventLoops.of(resources),
+            group,
+            settings.tls(),
+            null,
+            settings.limits(),
+            /* replica= */ true);
     return new RemoteReplicaClient(config, address);
   }
 
@@ -233,8 +246,8 @@ public final class GrpcNetwork implements Network {
           access.reload(); // No server reloads the rules of a stopped replica.
           return access;
         };
-    return HostService.add(
-        new HostService.Listing(listen, status.group(), current, () -> members, () -> status));
+    return HostService.of(resources)
+        .add(new HostService.Listing(listen, status.group(), current, () -> members, () -> status));
   }
 
   @Override
@@ -324,7 +337,9 @@ public final class GrpcNetwork implements Network {
       this.config = config;
       this.endpoint = endpoint;
       gateway = new GrpcGateway(config, endpoint, null);
-      statusClient = new GrpcStatusClient(config.tls(), config.group(), config.token(), gateway);
+      statusClient =
+          new GrpcStatusClient(
+              config.loops(), config.tls(), config.group(), config.token(), gateway);
     }
 
     @Override

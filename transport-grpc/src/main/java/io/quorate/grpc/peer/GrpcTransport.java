@@ -10,7 +10,6 @@ import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.core.sleep.CongestionDetector;
 import io.quorate.core.sleep.WakeUpPacer;
 import io.quorate.grpc.ConnectionFailureReason;
-import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.mux.ChannelPool;
 import io.quorate.grpc.mux.StreamAcceptor;
 import io.quorate.node.config.Endpoint;
@@ -45,8 +44,8 @@ public final class GrpcTransport implements Transport {
   private final TransportStats stats;
   private final InboundMessageHandler inbox;
   private final PeerRegistry peers;
-  private final CongestionDetector congestion = EventLoops.get().congestion();
-  private final CongestionDetector.Registration load = congestion.register();
+  private final CongestionDetector congestion;
+  private final CongestionDetector.Registration load;
   private final PeerAcceptor acceptor;
 
   /**
@@ -58,10 +57,12 @@ public final class GrpcTransport implements Transport {
   public GrpcTransport(
       PeerConfig config, MessageCodec codec, ChannelPool channels, TransportStats stats) {
     this.stats = stats;
+    congestion = config.loops().congestion();
+    load = congestion.register();
     this.codec = codec;
     self = config.self();
     wakeUps = channels.wakeUps();
-    inbox = new InboundMessageHandler(codec, stats);
+    inbox = new InboundMessageHandler(config.loops(), codec, stats);
     peers = new PeerRegistry(config, channels, inbox, stats);
     acceptor = new PeerAcceptor(peers);
   }

@@ -3,6 +3,7 @@
 package io.quorate.grpc.peer;
 
 import io.quorate.core.runtime.ProcessResource;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.runtime.WorkerPool;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -18,8 +19,13 @@ final class HandshakeExecutor implements Executor {
       ProcessResource.workers("quorate-handshake", 8, Duration.ofSeconds(1));
   private static final int RUNNING_MAX = 4;
 
+  private final WorkerPool threads;
   private final Queue<Runnable> waiting = new ArrayDeque<>(1); // guarded by this
   private int running; // guarded by this
+
+  HandshakeExecutor(ProcessResources resources) {
+    threads = resources.get(THREADS);
+  }
 
   @Override
   public synchronized void execute(Runnable task) {
@@ -28,15 +34,13 @@ final class HandshakeExecutor implements Executor {
       return;
     }
     running++;
-    THREADS
-        .get()
-        .execute(() -> {
-          try {
-            task.run();
-          } finally {
-            onFinished();
-          }
-        });
+    threads.execute(() -> {
+      try {
+        task.run();
+      } finally {
+        onFinished();
+      }
+    });
   }
 
   private synchronized void onFinished() {

@@ -21,12 +21,15 @@ import org.slf4j.LoggerFactory;
 /** Decodes inbound messages and delivers them to the replica on the receiving event loop. */
 final class InboundMessageHandler {
   private static final Logger log = LoggerFactory.getLogger(InboundMessageHandler.class);
-  private final Executor handshakes = new HandshakeExecutor();
+  private final EventLoops loops;
+  private final Executor handshakes;
   private final MessageCodec codec;
   private final TransportStats stats;
   private volatile @Nullable Listener listener;
 
-  InboundMessageHandler(MessageCodec codec, TransportStats stats) {
+  InboundMessageHandler(EventLoops loops, MessageCodec codec, TransportStats stats) {
+    this.loops = loops;
+    this.handshakes = new HandshakeExecutor(loops.resources());
     this.codec = codec;
     this.stats = stats;
   }
@@ -64,7 +67,7 @@ final class InboundMessageHandler {
       boolean dialed,
       @Nullable ConnectionFailureReason mismatch,
       Consumer<@Nullable ConnectionFailureReason> callback) {
-    Executor loop = EventLoops.get().current();
+    Executor loop = loops.current();
     handshakes.execute(() -> {
       Listener known = listener;
       Transport.Rejection refused =

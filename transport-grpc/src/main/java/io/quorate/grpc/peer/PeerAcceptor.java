@@ -10,7 +10,6 @@ import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.grpc.CertificateNames;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
-import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.InboundConnections;
 import io.quorate.grpc.codec.Frame;
 import io.quorate.grpc.codec.MessageStream;
@@ -97,7 +96,7 @@ final class PeerAcceptor implements StreamAcceptor.Handler {
                   problem ->
                       problem.ifPresentOrElse(
                           this::rejectUnverified, () -> verify(hello, mismatch)),
-                  EventLoops.get().current());
+                  config.loops().current());
     }
 
     /** Rejects a caller whose handshake the replica does not see. */

@@ -76,7 +76,8 @@ final class PeerAuthenticator {
   private synchronized List<CompletableFuture<Optional<Introduction>>> queryMembers(
       SortedMap<NodeId, Endpoint> known) {
     if (lookup.stream().allMatch(CompletableFuture::isDone)) {
-      GrpcStatusClient client = new GrpcStatusClient(config.tls(), config.group(), null, null);
+      GrpcStatusClient client =
+          new GrpcStatusClient(config.loops(), config.tls(), config.group(), null, null);
       List<CompletableFuture<Optional<Introduction>>> asked = new ArrayList<>();
       known.forEach((node, address) -> {
         if (!node.equals(config.self())) {

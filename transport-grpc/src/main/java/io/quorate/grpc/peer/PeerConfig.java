@@ -5,6 +5,7 @@ package io.quorate.grpc.peer;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.runtime.ReplicaContext;
+import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.TransportLimits;
 import io.quorate.grpc.access.AccessControl;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param generation the number of backend switches; only replicas of one generation can connect
  */
 public record PeerConfig(
+    EventLoops loops,
     GroupId group,
     NodeId self,
     UUID runId,

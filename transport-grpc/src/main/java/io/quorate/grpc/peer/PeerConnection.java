@@ -9,7 +9,6 @@ import io.quorate.core.port.HandshakeSequence;
 import io.quorate.core.port.MessageCodec.WireMessage;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.grpc.ConnectionFailureReason;
-import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.codec.Frame;
 import io.quorate.grpc.codec.FrameListener;
 import io.quorate.grpc.codec.MessageStream;
@@ -68,7 +67,7 @@ abstract class PeerConnection extends FrameListener
   /** Starts to deliver messages, and makes this the stream on which the link sends. */
   void activate(PeerLink link) {
     established = link;
-    stream.open(EventLoops.get().current());
+    stream.open(peers.config.loops().current());
     link.onEstablished(stream, Objects.requireNonNull(runId));
     wire.request();
   }

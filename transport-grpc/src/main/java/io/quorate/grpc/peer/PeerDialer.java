@@ -7,7 +7,6 @@ import io.quorate.core.port.HandshakeSequence;
 import io.quorate.core.time.Backoff;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
-import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.codec.Frame;
 import io.quorate.grpc.codec.MessageStream;
@@ -84,7 +83,7 @@ final class PeerDialer {
     if (initiator) {
       dial();
     } else if (!closed) {
-      retry = EventLoops.get().schedule(this::dial, delayNanos);
+      retry = config.loops().schedule(this::dial, delayNanos);
     }
   }
 
@@ -214,7 +213,8 @@ final class PeerDialer {
       super.start();
       Duration limit = config.limits().handshakeTimeout();
       timeout =
-          EventLoops.get()
+          config
+              .loops()
               .schedule(
                   () -> close("the handshake did not complete within " + limit.toMillis() + " ms"),
                   limit.toNanos());

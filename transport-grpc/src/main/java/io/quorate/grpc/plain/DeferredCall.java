@@ -35,10 +35,11 @@ final class DeferredCall<Q> extends ForwardingServerCallListener<Q> {
   private DeferredCall() {}
 
   static <Q, R> ServerCall.Listener<Q> start(
+      EventLoops loops,
       CompletableFuture<? extends ServerCallHandler<Q, R>> handler,
       ServerCall<Q, R> call,
       Metadata headers) {
-    Executor loop = Context.current().fixedContextExecutor(EventLoops.get().serial());
+    Executor loop = Context.current().fixedContextExecutor(loops.serial());
     var forwarding =
         new SimpleForwardingServerCall<Q, R>(call) {
           @Override

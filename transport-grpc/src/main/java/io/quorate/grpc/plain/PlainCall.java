@@ -19,7 +19,6 @@ import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.LocalGateway;
 import io.quorate.core.runtime.SharedTimer;
 import io.quorate.grpc.ByteBudget;
-import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.access.AccessLevel;
 import io.quorate.grpc.access.CallerIdentity;
 import java.io.ByteArrayInputStream;
@@ -66,7 +65,7 @@ public final class PlainCall<Q extends MessageLite, R extends MessageLite>
   private final CallerIdentity caller;
   private final boolean unary;
   private final ByteBudget memory;
-  private final Executor loop = EventLoops.get().serial();
+  private final Executor loop;
   private final @Nullable Deadline deadline = Context.current().getDeadline();
 
   private Function<Throwable, Optional<R>> recovery = failure -> Optional.empty();
@@ -86,6 +85,7 @@ public final class PlainCall<Q extends MessageLite, R extends MessageLite>
       ServerCall<InputStream, InputStream> call,
       Metadata headers) {
     this.group = group;
+    this.loop = group.loops().serial();
     expectedId = headers.get(GROUP_ID);
     this.method = method;
     this.call = call;
@@ -230,7 +230,8 @@ public final class PlainCall<Q extends MessageLite, R extends MessageLite>
   }
 
   private Future<?> schedule(long delayNanos, Runnable step) {
-    return SharedTimer.get().schedule(delayNanos, () -> loop.execute(() -> run(step)));
+    return SharedTimer.of(group.loops().resources())
+        .schedule(delayNanos, () -> loop.execute(() -> run(step)));
   }
 
   private void await(

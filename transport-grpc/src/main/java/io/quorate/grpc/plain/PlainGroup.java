@@ -8,6 +8,7 @@ import io.quorate.api.GroupId;
 import io.quorate.core.client.ProxyClient;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.grpc.ByteBudget;
+import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.access.CallerIdentity;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
@@ -23,6 +24,7 @@ import java.util.function.Supplier;
  */
 public record PlainGroup(
     GroupId name,
+    EventLoops loops,
     ProxyClient proxy,
     BiFunction<Attributes, Metadata, CallerIdentity> callers,
     BooleanSupplier open,

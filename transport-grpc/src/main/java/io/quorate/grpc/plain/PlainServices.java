@@ -10,6 +10,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusRuntimeException;
 import io.quorate.core.runtime.ThreadPools;
+import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.proto.KvGrpc;
 import io.quorate.grpc.proto.LocksGrpc;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PlainServices extends HandlerRegistry {
 
+  private final EventLoops loops;
   private final Function<Metadata, PlainGroup> groups;
   private @Nullable CompletableFuture<MethodTable> table; // Guarded by this.
 
@@ -37,7 +39,8 @@ public final class PlainServices extends HandlerRegistry {
    *
    * @param groups finds the group of a call, or throws a {@link StatusRuntimeException}
    */
-  public PlainServices(Function<Metadata, PlainGroup> groups) {
+  public PlainServices(EventLoops loops, Function<Metadata, PlainGroup> groups) {
+    this.loops = loops;
     this.groups = groups;
   }
 
@@ -73,7 +76,7 @@ public final class PlainServices extends HandlerRegistry {
     CompletableFuture<MethodTable> methods = table();
     return methods.isDone() && !methods.isCompletedExceptionally()
         ? methods.resultNow().startCall(call, headers)
-        : DeferredCall.start(methods, call, headers);
+        : DeferredCall.start(loops, methods, call, headers);
   }
 
   /** Lists the services for reflection, which runs only after they have been loaded. */
@@ -86,7 +89,8 @@ public final class PlainServices extends HandlerRegistry {
     if (table == null) {
       table =
           CompletableFuture.supplyAsync(
-              () -> new MethodTable(groups), ThreadPools.cached("quorate-plain-loader"));
+              () -> new MethodTable(groups),
+              ThreadPools.cached(loops.resources(), "quorate-plain-loader"));
     }
     return table;
   }

@@ -22,7 +22,6 @@ import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.session.Nonce;
 import io.quorate.core.session.SessionOwner;
 import io.quorate.core.session.SessionSlots;
-import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.access.AccessLevel;
 import io.quorate.grpc.access.CallerIdentity;
 import io.quorate.grpc.codec.Frame;
@@ -198,7 +197,7 @@ final class ClientConnection extends FrameListener implements ReplySink, Session
       }
     }
     // Let the event loop read its other connections first, so that their calls share a batch.
-    EventLoops.get().serial().execute(handler::flushHere);
+    config.loops().serial().execute(handler::flushHere);
     sender.flush(); // Send any error responses that were queued above.
     onCallCompleted();
   }
@@ -260,7 +259,7 @@ final class ClientConnection extends FrameListener implements ReplySink, Session
     if (hello.hasExpectedGroupId()) {
       historyCheck.expect(new GroupIdentity(hello.getExpectedGroupId()), 0);
     }
-    sender.open(EventLoops.get().current());
+    sender.open(config.loops().current());
     wire.request();
   }
 

@@ -3,7 +3,6 @@
 package io.quorate.grpc.server;
 
 import io.quorate.core.runtime.ProcessResource;
-import io.quorate.core.runtime.ProcessResources;
 import io.quorate.grpc.ByteBudget;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
@@ -25,7 +24,7 @@ record ClientMemory(
     LongAdder refusals) {
   /** The budgets that all servers in this process share. */
   static final ProcessResource<ClientMemory> PROCESS =
-      new ProcessResource<>(() -> forHeap(ProcessResources.current().heapBytes()));
+      new ProcessResource<>(owner -> forHeap(owner.heapBytes()));
 
   /** Shared streams keep unread data in the heap, where it takes 5/8 of its budget at most. */
   static ClientMemory forHeap(long bytes) {

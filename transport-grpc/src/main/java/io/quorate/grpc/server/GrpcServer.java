@@ -10,6 +10,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.client.ProxyClient;
 import io.quorate.core.port.LocalGateway;
 import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.grpc.ByteBudget;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.ListenAddress;
@@ -59,23 +60,28 @@ public final class GrpcServer implements AutoCloseable {
   /** Like {@link #bind}, with a custom reload interval. */
   GrpcServer(ServerConfig config, Duration reloadInterval) {
     this.config = config;
-    clients = new ClientService(config, ClientMemory.PROCESS.get().forGroup());
+    ProcessResources resources = config.loops().resources();
+    clients = new ClientService(config, resources.get(ClientMemory.PROCESS).forGroup());
     services = new ServiceRegistry(this::accept);
     services.add(new StatusService(config, clients, this::withNetworkStatus).withAccessCheck());
     services.add(new HealthService(clients, this::plainServices).bindService());
     port = SharedServerPort.open(config, services, reloadInterval);
     endpoint = port.endpoint();
     AccessControl access = config.access();
-    services.add(HostService.at(ListenAddress.of(endpoint)));
+    HostService host = HostService.of(resources);
+    services.add(host.at(ListenAddress.of(endpoint)));
     unlist =
-        HostService.add(
+        host.add(
             new HostService.Listing(
                 ListenAddress.of(endpoint),
                 config.group(),
                 config::access,
                 clients::members,
                 this::summary));
-    reloader = access.canChange() ? PeriodicReloader.start(access::reload, reloadInterval) : null;
+    reloader =
+        access.canChange()
+            ? PeriodicReloader.start(config.loops(), access::reload, reloadInterval)
+            : null;
   }
 
   /**
@@ -146,6 +152,7 @@ public final class GrpcServer implements AutoCloseable {
     ByteBudget memory = clients.memory().requests();
     return new PlainGroup(
         config.group(),
+        config.loops(),
         proxy,
         clients::identify,
         clients::isOpen,

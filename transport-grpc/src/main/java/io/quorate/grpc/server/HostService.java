@@ -10,6 +10,7 @@ import io.quorate.api.GroupId;
 import io.quorate.api.HostedGroup;
 import io.quorate.api.NodeId;
 import io.quorate.core.runtime.ProcessResource;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.runtime.ThreadPools;
 import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.access.AccessControl;
@@ -28,12 +29,13 @@ import java.util.function.Supplier;
 
 /** Lists the groups of a port. Each group's own rules decide whether the caller sees it. */
 public final class HostService {
-  /** Collecting thousands of reports on an event loop would delay heartbeats. */
-  private static final ProcessResource<Executor> WORKER =
-      new ProcessResource<>(() -> ThreadPools.bounded("quorate-list", 1));
+  private static final ProcessResource<HostService> INSTANCE =
+      new ProcessResource<>(HostService::new);
 
-  private static final ProcessResource<Set<Listing>> LISTINGS =
-      new ProcessResource<>(ConcurrentHashMap::newKeySet);
+  /** Collecting thousands of reports on an event loop would delay heartbeats. */
+  private final Executor worker;
+
+  private final Set<Listing> listings = ConcurrentHashMap.newKeySet();
 
   /** A replica in this process, which need not be running. */
   public record Listing(
@@ -43,22 +45,29 @@ public final class HostService {
       Supplier<SortedMap<NodeId, Endpoint>> members,
       Supplier<HostedGroup> status) {}
 
-  private HostService() {}
+  private HostService(ProcessResources owner) {
+    worker = ThreadPools.bounded(owner, "quorate-list", 1);
+  }
+
+  /** Returns the service for all ports of an owner. */
+  public static HostService of(ProcessResources owner) {
+    return owner.get(INSTANCE);
+  }
 
   /** Lists a replica until the returned action is run. */
-  public static Runnable add(Listing listing) {
-    Set<Listing> listings = LISTINGS.get();
+  public Runnable add(Listing listing) {
+
     listings.add(listing);
     return () -> listings.remove(listing);
   }
 
   /** Returns true if this process lists a replica of the group, which need not be running. */
-  static boolean lists(ListenAddress listen, String group) {
-    return LISTINGS.get().stream()
+  boolean lists(ListenAddress listen, String group) {
+    return listings.stream()
         .anyMatch(each -> each.group().value().equals(group) && each.listen().equals(listen));
   }
 
-  static ServerServiceDefinition at(ListenAddress listen) {
+  ServerServiceDefinition at(ListenAddress listen) {
     return ServerServiceDefinition.builder(HostGrpc.SERVICE_NAME)
         .addMethod(
             HostGrpc.getGroupsMethod(),
@@ -67,17 +76,17 @@ public final class HostService {
               return new ServerCall.Listener<GroupsRequest>() {
                 @Override
                 public void onHalfClose() {
-                  WORKER.get().execute(() -> respond(listen, call, headers));
+                  worker.execute(() -> respond(listen, call, headers));
                 }
               };
             })
         .build();
   }
 
-  private static void respond(
+  private void respond(
       ListenAddress listen, ServerCall<GroupsRequest, GroupsReply> call, Metadata headers) {
     GroupsReply.Builder reply = GroupsReply.newBuilder();
-    for (Listing each : LISTINGS.get()) {
+    for (Listing each : listings) {
       if (call.isCancelled()) {
         return;
       }

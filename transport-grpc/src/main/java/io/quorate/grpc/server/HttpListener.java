@@ -25,6 +25,7 @@ import io.grpc.netty.shaded.io.netty.handler.stream.ChunkedStream;
 import io.grpc.netty.shaded.io.netty.handler.stream.ChunkedWriteHandler;
 import io.grpc.netty.shaded.io.netty.handler.timeout.IdleStateEvent;
 import io.grpc.netty.shaded.io.netty.handler.timeout.IdleStateHandler;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.runtime.ThreadPools;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.InboundConnections;
@@ -63,9 +64,11 @@ public final class HttpListener implements AutoCloseable {
   /** A page with its status code and content type. */
   public record Response(int status, String type, String text) {}
 
-  private final EventLoop loop = EventLoops.get().group().next();
+  private final EventLoops loops = EventLoops.of(ProcessResources.SHARED);
+  private final EventLoop loop = loops.group().next();
   private final ChannelGroup channels = new DefaultChannelGroup(loop, true);
-  private final ExecutorService threads = ThreadPools.bounded("quorate-http", PAGES_MAX);
+  private final ExecutorService threads =
+      ThreadPools.bounded(loops.resources(), "quorate-http", PAGES_MAX);
   private final SequencedSet<Channel> writing = new LinkedHashSet<>(); // Confined to the loop.
   private final Function<String, Response> pages;
 
@@ -79,14 +82,14 @@ public final class HttpListener implements AutoCloseable {
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loop)
-            .channelFactory(InboundConnections.serverChannels())
+            .channelFactory(InboundConnections.serverChannels(loops))
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childHandler(
                 new ChannelInitializer<SocketChannel>() {
                   @Override
                   protected void initChannel(SocketChannel channel) {
                     channels.add(channel);
-                    EventLoops.get().options().forEach(channel.config()::setOption);
+                    loops.options().forEach(channel.config()::setOption);
                     channel
                         .pipeline()
                         .addLast(
@@ -181,7 +184,7 @@ public final class HttpListener implements AutoCloseable {
   public void close() {
     if (!loop.isShuttingDown()) {
       channels.close().awaitUninterruptibly(CLOSE_MILLIS);
-      EventLoops.get().awaitClosedSockets(CLOSE_MILLIS);
+      loops.awaitClosedSockets(CLOSE_MILLIS);
     }
     threads.shutdownNow();
   }

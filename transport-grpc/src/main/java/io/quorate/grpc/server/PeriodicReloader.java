@@ -12,24 +12,27 @@ final class PeriodicReloader implements AutoCloseable {
   private static final ProcessResource<WorkerPool> THREADS =
       ProcessResource.workers("quorate-reload", 2, Duration.ofSeconds(1));
 
+  private final EventLoops loops;
   private final Runnable reload;
   private final Duration interval;
   private volatile boolean closed;
 
-  private PeriodicReloader(Runnable reload, Duration interval) {
+  private PeriodicReloader(EventLoops loops, Runnable reload, Duration interval) {
+    this.loops = loops;
     this.reload = reload;
     this.interval = interval;
   }
 
-  static PeriodicReloader start(Runnable reload, Duration interval) {
-    PeriodicReloader reloader = new PeriodicReloader(reload, interval);
+  static PeriodicReloader start(EventLoops loops, Runnable reload, Duration interval) {
+    PeriodicReloader reloader = new PeriodicReloader(loops, reload, interval);
     reloader.scheduleNext();
     return reloader;
   }
 
   private void scheduleNext() {
     var _ =
-        EventLoops.get().schedule(() -> THREADS.get().execute(this::reload), interval.toNanos());
+        loops.schedule(
+            () -> loops.resources().get(THREADS).execute(this::reload), interval.toNanos());
   }
 
   private void reload() {

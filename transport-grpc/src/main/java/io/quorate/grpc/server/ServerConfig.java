@@ -4,6 +4,7 @@ package io.quorate.grpc.server;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.TransportLimits;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param access the access rules
  */
 public record ServerConfig(
+    EventLoops loops,
     GroupId group,
     NodeId self,
     ListenAddress listen,

@@ -62,9 +62,10 @@ final class SharedServerPort {
    * map's monitor.
    */
   private static final ProcessResource<Map<ListenAddress, SharedServerPort>> PORTS =
-      new ProcessResource<>(HashMap::new);
+      new ProcessResource<>(_ -> new HashMap<>());
 
-  private final Map<ListenAddress, SharedServerPort> open = PORTS.get();
+  private final EventLoops loops;
+  private final Map<ListenAddress, SharedServerPort> open;
   private final ListenAddress listen;
   private final @Nullable TlsFiles files;
   private final int messageBytesMax;
@@ -82,19 +83,23 @@ final class SharedServerPort {
   private SharedServerPort(
       ServerConfig config, ServiceRegistry services, Duration tlsReloadInterval) {
     InetSocketAddress address = address(config);
+    loops = config.loops();
+    open = loops.resources().get(PORTS);
     listen = config.listen();
     files = config.tls();
     messageBytesMax = config.limits().messageBytesMax();
     tls = files == null ? null : new ReloadingServerTlsContext(files);
-    channels = new ChannelPool();
+    channels = new ChannelPool(loops);
     groups = new ConcurrentSkipListMap<>(Map.of(config.group().value(), services));
     expected.onStarting(config.group());
+    HostService host = HostService.of(loops.resources());
     router =
         new GroupRouter(
-            groups, name -> expected.includes(name) || HostService.lists(config.listen(), name));
-    sharedStreams = new StreamAcceptor(router, router::accept, messageBytesMax);
+            loops, groups, name -> expected.includes(name) || host.lists(config.listen(), name));
+    sharedStreams = new StreamAcceptor(loops, router, router::accept, messageBytesMax);
     server = start(config, address);
-    reloader = tls == null ? null : PeriodicReloader.start(tls::reload, tlsReloadInterval);
+    reloader =
+        tls == null ? null : PeriodicReloader.start(loops, this::reloadTls, tlsReloadInterval);
   }
 
   /**
@@ -105,7 +110,7 @@ final class SharedServerPort {
    */
   static SharedServerPort open(
       ServerConfig config, ServiceRegistry services, Duration tlsReloadInterval) {
-    Map<ListenAddress, SharedServerPort> open = PORTS.get();
+    Map<ListenAddress, SharedServerPort> open = config.loops().resources().get(PORTS);
     synchronized (open) {
       SharedServerPort known = open.get(config.listen());
       if (known != null && !known.groups.containsKey(config.group().value())) {
@@ -116,6 +121,10 @@ final class SharedServerPort {
       open.put(ListenAddress.of(port.endpoint()), port);
       return port;
     }
+  }
+
+  private void reloadTls() {
+    Objects.requireNonNull(tls).reload(loops.resources());
   }
 
   private void join(ServerConfig config, ServiceRegistry services) {
@@ -152,7 +161,7 @@ final class SharedServerPort {
       open.remove(ListenAddress.of(endpoint()), this);
       // Unbind under the lock, or a group that is starting would find the address in use.
       server.shutdown();
-      EventLoops.get().awaitClosedSockets(CLOSE_GRACE_MILLIS);
+      loops.awaitClosedSockets(CLOSE_GRACE_MILLIS);
     }
     if (reloader != null) {
       reloader.close();
@@ -202,7 +211,7 @@ final class SharedServerPort {
   }
 
   private Server start(ServerConfig config, InetSocketAddress address) {
-    EventLoops loops = EventLoops.get();
+
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(
                 address,
@@ -221,7 +230,7 @@ final class SharedServerPort {
             .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
             .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     loops.options().forEach(builder::withChildOption);
-    InboundConnections.install(builder);
+    InboundConnections.install(builder, loops);
     Server built = builder.build();
     try {
       return built.start();
@@ -294,10 +303,14 @@ final class SharedServerPort {
      */
     private volatile boolean everShared;
 
-    private final PlainServices plain = new PlainServices(this::plainGroup);
+    private final PlainServices plain;
     private final Predicate<String> expected;
 
-    GroupRouter(ConcurrentSkipListMap<String, ServiceRegistry> groups, Predicate<String> expected) {
+    GroupRouter(
+        EventLoops loops,
+        ConcurrentSkipListMap<String, ServiceRegistry> groups,
+        Predicate<String> expected) {
+      this.plain = new PlainServices(loops, this::plainGroup);
       this.expected = expected;
       this.groups = groups;
     }

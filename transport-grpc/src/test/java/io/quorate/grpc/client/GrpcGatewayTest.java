@@ -23,7 +23,6 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
 import io.quorate.grpc.EchoRequestHandler;
-import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.FakeServer;
 import io.quorate.grpc.GrpcChannelFactory;
 import io.quorate.grpc.ListenAddress;
@@ -575,9 +574,9 @@ final class GrpcGatewayTest {
   void detectsUnrelatedGrpcServer() throws IOException {
     Server other =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .bossEventLoopGroup(EventLoops.get().group())
-            .workerEventLoopGroup(EventLoops.get().group())
-            .channelType(EventLoops.get().serverChannelType())
+            .bossEventLoopGroup(TestConfig.LOOPS.group())
+            .workerEventLoopGroup(TestConfig.LOOPS.group())
+            .channelType(TestConfig.LOOPS.serverChannelType())
             .directExecutor()
             .build()
             .start();
@@ -636,14 +635,22 @@ final class GrpcGatewayTest {
         });
     gateways.forEach(GrpcGateway::close);
     gateways.clear();
-    GrpcChannelFactory.open(leaked, 0, null, null, 1 << 10, channel -> {}, status -> {});
+    GrpcChannelFactory.open(
+        TestConfig.LOOPS, leaked, 0, null, null, 1 << 10, channel -> {}, status -> {});
     Await.until(
         "gRPC reports the deliberately leaked channel",
         () -> {
           System.gc();
           // Creating a channel triggers gRPC's leak detection.
           GrpcChannelFactory.open(
-              closedPort, 0, null, null, 1 << 10, ManagedChannel::shutdownNow, status -> {});
+              TestConfig.LOOPS,
+              closedPort,
+              0,
+              null,
+              null,
+              1 << 10,
+              ManagedChannel::shutdownNow,
+              status -> {});
           return orphans.hasWarningFor(leaked);
         });
     assertThat(orphans.hasWarningFor(closedPort)).isFalse();

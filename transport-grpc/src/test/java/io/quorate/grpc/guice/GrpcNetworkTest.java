@@ -9,6 +9,7 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.SubmitRequest;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.grpc.EchoRequestHandler;
 import io.quorate.grpc.TestConfig;
 import io.quorate.grpc.TlsFiles;
@@ -47,7 +48,7 @@ final class GrpcNetworkTest {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final SortedMap<NodeId, Endpoint> members = new TreeMap<>();
-  private final Network network = new GrpcNetwork(settings(null));
+  private final Network network = new GrpcNetwork(settings(null), ProcessResources.SHARED);
 
   private static GrpcSettings settings(TlsFiles tls) {
     return new GrpcSettings(new TestConfig().limits(), tls, null, null, ListenSettings.DEFAULT);
@@ -148,7 +149,8 @@ final class GrpcNetworkTest {
   @Test
   void invalidTlsFilesFailStartup() throws IOException {
     Path none = Path.of("no-such.pem");
-    Network tls = new GrpcNetwork(settings(new TlsFiles(none, none, none, true)));
+    Network tls =
+        new GrpcNetwork(settings(new TlsFiles(none, none, none, true)), ProcessResources.SHARED);
     assertThatThrownBy(() -> tls.open(place(N1)))
         .isInstanceOf(StartException.class)
         .hasMessageContaining("tls.certificate")

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.grpc.network.GrpcNetwork;
 import io.quorate.grpc.network.GrpcSettings;
 import io.quorate.node.config.ConfigDocument;
@@ -63,6 +64,6 @@ final class ListenGuardTest {
         GrpcTransportPlugin.read(
             document.section("quorate.grpc"), tls ? new TlsSettings(pem, pem, pem) : null);
     assertThat(document.problems()).isEmpty();
-    new GrpcNetwork(settings).checkMayOpen(new Endpoint(host, 7101));
+    new GrpcNetwork(settings, ProcessResources.SHARED).checkMayOpen(new Endpoint(host, 7101));
   }
 }

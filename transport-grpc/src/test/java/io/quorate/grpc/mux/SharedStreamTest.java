@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Status;
 import io.quorate.api.GroupId;
 import io.quorate.grpc.FakeStream;
+import io.quorate.grpc.TestConfig;
 import io.quorate.grpc.codec.Frame;
 import io.quorate.grpc.codec.FrameCodec;
 import io.quorate.grpc.codec.FrameStream;
@@ -37,7 +38,8 @@ final class SharedStreamTest {
   private final End server = new End();
 
   private final class End extends FakeStream<List<Packet>> {
-    final SharedStream shared = new SharedStream(StreamType.CLIENT, this, tasks::add, this::accept);
+    final SharedStream shared =
+        new SharedStream(StreamType.CLIENT, this, TestConfig.LOOPS, tasks::add, this::accept);
 
     End() {
       shared.start(() -> {}, _ -> {});

@@ -45,7 +45,8 @@ final class GrpcTransportContractTest extends TransportContract {
       config.listen = ListenAddress.of(members.get(self));
       GrpcServer server = GrpcServer.bind(config.server());
       var transport =
-          new GrpcTransport(config.peer(), codec, new ChannelPool(), new TransportStats());
+          new GrpcTransport(
+              config.peer(), codec, new ChannelPool(TestConfig.LOOPS), new TransportStats());
       server.servePeers(transport);
       Transport both = new TransportWithServer(transport, server);
       opened.add(both);

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.NodeId;
 import io.quorate.grpc.EchoRequestHandler;
 import io.quorate.grpc.ListenAddress;
+import io.quorate.grpc.TestConfig;
 import io.quorate.grpc.TestHostResolver;
 import io.quorate.grpc.TestNetwork;
 import io.quorate.grpc.client.GrpcGateway;
@@ -50,7 +51,7 @@ final class HostResolutionTest {
     try (GrpcGateway gateway = group.network.connect(named)) {
       assertThat(Await.value(gateway.handshake()).node()).isEqualTo(B);
     }
-    GrpcStatusClient statusClient = new GrpcStatusClient(null, null, null, null);
+    GrpcStatusClient statusClient = new GrpcStatusClient(TestConfig.LOOPS, null, null, null, null);
     assertThat(Await.value(statusClient.fetchMembers(named, Duration.ofSeconds(20))).node())
         .isEqualTo(B);
   }

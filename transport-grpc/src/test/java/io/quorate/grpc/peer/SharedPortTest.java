@@ -149,15 +149,21 @@ final class SharedPortTest {
     startAll();
     Endpoint port = replicas.get(0).server.endpoint();
     assertThat(
-            Await.value(new GrpcStatusClient(null, STOCK, null, null).fetchMembers(port, TIMEOUT))
+            Await.value(
+                    new GrpcStatusClient(TestConfig.LOOPS, null, STOCK, null, null)
+                        .fetchMembers(port, TIMEOUT))
                 .group())
         .isEqualTo(STOCK);
     assertThat(
-            Await.value(new GrpcStatusClient(null, ORDERS, null, null).fetchMembers(port, TIMEOUT))
+            Await.value(
+                    new GrpcStatusClient(TestConfig.LOOPS, null, ORDERS, null, null)
+                        .fetchMembers(port, TIMEOUT))
                 .group())
         .isEqualTo(ORDERS);
     assertThatThrownBy(
-            new GrpcStatusClient(null, null, null, null).fetchMembers(port, TIMEOUT)::join)
+            new GrpcStatusClient(TestConfig.LOOPS, null, null, null, null)
+                    .fetchMembers(port, TIMEOUT)
+                ::join)
         .hasMessageContaining("several groups share this port");
   }
 
@@ -184,7 +190,7 @@ final class SharedPortTest {
     assertThat(survivor.transport.peerProblems().get(B).isPersistent()).isFalse();
     assertThat(survivor.events).contains("lost, monitored: false");
     assertThat(
-            new GrpcStatusClient(null, ORDERS, null, null)
+            new GrpcStatusClient(TestConfig.LOOPS, null, ORDERS, null, null)
                 .fetchReport(replicas.get(3).server.endpoint(), TIMEOUT))
         .failsWithin(TIMEOUT)
         .withThrowableThat()
@@ -266,7 +272,7 @@ final class SharedPortTest {
     proxy.allow(1L << 30);
     assertThat(Await.value(orders.handshake()).group()).isEqualTo(ORDERS);
     assertThat(Await.value(stock.handshake()).group()).isEqualTo(STOCK);
-    var status = new GrpcStatusClient(null, STOCK, null, stock);
+    var status = new GrpcStatusClient(TestConfig.LOOPS, null, STOCK, null, stock);
     assertThat(Await.value(status.fetchMembers(proxy.endpoint(), TIMEOUT)).group())
         .isEqualTo(STOCK);
     assertThat(proxy.connections).hasValue(1);
@@ -278,12 +284,13 @@ final class SharedPortTest {
   @Test
   void probesOfAReplicaReuseAConnection() throws IOException {
     startAll();
-    var config = new ClientConfig(STOCK, null, null, TransportLimits.DEFAULT, true);
+    var config =
+        new ClientConfig(TestConfig.LOOPS, STOCK, null, null, TransportLimits.DEFAULT, true);
     ThrottlingProxy proxy = network.own(new ThrottlingProxy(replicas.get(0).server.endpoint()));
     proxy.allow(1L << 30);
     for (int i = 0; i < 20; i++) {
       try (GrpcGateway gateway = new GrpcGateway(config, proxy.endpoint(), null)) {
-        var status = new GrpcStatusClient(null, STOCK, null, gateway);
+        var status = new GrpcStatusClient(TestConfig.LOOPS, null, STOCK, null, gateway);
         assertThat(Await.value(status.fetchMembers(proxy.endpoint(), TIMEOUT)).group())
             .isEqualTo(STOCK);
       }

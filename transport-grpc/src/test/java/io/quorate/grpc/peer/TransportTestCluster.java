@@ -42,7 +42,10 @@ final class TransportTestCluster {
     private TestReplica(PeerConfig config, GrpcServer server) {
       transport =
           new GrpcTransport(
-              config, new TextMessage.Codec(), new ChannelPool(), new TransportStats());
+              config,
+              new TextMessage.Codec(),
+              new ChannelPool(TestConfig.LOOPS),
+              new TransportStats());
       server.servePeers(transport);
     }
 

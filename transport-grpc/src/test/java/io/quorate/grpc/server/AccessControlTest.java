@@ -136,7 +136,7 @@ final class AccessControlTest {
       assertThat(outcome(gateway, BACKUP) == null).as("backups").isEqualTo(operates);
       assertThat(outcome(gateway, SWITCH_STATUS) == null).as("switch").isEqualTo(operates);
       boolean status =
-          new GrpcStatusClient(tls, ORDERS, token, null)
+          new GrpcStatusClient(TestConfig.LOOPS, tls, ORDERS, token, null)
               .fetchReport(server.endpoint(), TIMEOUT)
               .handle((report, failure) -> failure == null)
               .join();

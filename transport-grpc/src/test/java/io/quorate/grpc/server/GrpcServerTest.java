@@ -12,6 +12,7 @@ import io.quorate.core.port.ReplicaReport;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
 import io.quorate.grpc.EchoRequestHandler;
 import io.quorate.grpc.ListenAddress;
+import io.quorate.grpc.TestConfig;
 import io.quorate.grpc.TestNetwork;
 import io.quorate.grpc.client.ConnectionFailedException;
 import io.quorate.grpc.client.GrpcStatusClient;
@@ -117,7 +118,7 @@ final class GrpcServerTest {
 
   @Test
   void statusRequestFailsIfUnreachable() throws IOException {
-    GrpcStatusClient client = new GrpcStatusClient(null, null, null, null);
+    GrpcStatusClient client = new GrpcStatusClient(TestConfig.LOOPS, null, null, null, null);
     try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
       Endpoint endpoint = new Endpoint("127.0.0.1", silent.getLocalPort());
       Throwable late = Await.failure(client.fetchReport(endpoint, Duration.ofMillis(100)));

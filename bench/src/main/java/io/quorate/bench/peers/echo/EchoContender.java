@@ -17,6 +17,7 @@ import io.quorate.bench.compare.ContenderDescription;
 import io.quorate.bench.compare.LoadClient;
 import io.quorate.bench.compare.Replica;
 import io.quorate.bench.compare.RunFailedException;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.grpc.EventLoops;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -50,7 +51,7 @@ public final class EchoContender implements Contender {
 
   @Override
   public Replica start(ClusterUnderTestConfig setup, int node) {
-    EventLoops loops = EventLoops.get();
+    EventLoops loops = EventLoops.of(ProcessResources.SHARED);
     Server server =
         NettyServerBuilder.forAddress(
                 new InetSocketAddress(

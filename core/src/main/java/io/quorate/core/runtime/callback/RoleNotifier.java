@@ -10,6 +10,7 @@ import io.quorate.api.RoleChange;
 import io.quorate.core.log.Entry;
 import io.quorate.core.outbox.Outbox;
 import io.quorate.core.protocol.Trace;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.replica.Replica;
 import java.time.Duration;
@@ -66,8 +67,9 @@ public final class RoleNotifier implements ReplicaObserver, AutoCloseable {
    * @param replica supplies the observed replica. It must wait while the replica is being replaced
    * @param log the log that leader tasks use
    */
-  public void start(Supplier<@Nullable Replica> replica, ReplicatedLog log) {
-    start(replica, log, new ThreadCallbackScheduler());
+  public void start(
+      Supplier<@Nullable Replica> replica, ReplicatedLog log, ProcessResources resources) {
+    start(replica, log, new ThreadCallbackScheduler(resources));
   }
 
   /** Like {@link #start(Supplier, ReplicatedLog)}, with a custom scheduler. */

@@ -3,6 +3,7 @@
 package io.quorate.core.runtime.callback;
 
 import io.quorate.core.runtime.ProcessResource;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.runtime.ReplicaContext;
 import io.quorate.core.runtime.SharedTimer;
 import io.quorate.core.runtime.ThreadPools;
@@ -19,9 +20,15 @@ final class ThreadCallbackScheduler implements CallbackScheduler {
   private static final ProcessResource<WorkerPool> LEADER_TASKS =
       ProcessResource.workers("quorate-lead", 8, Duration.ofMillis(100));
 
-  private final WorkerPool roleChanges = ROLE_CHANGES.get();
-  private final WorkerPool leaderTasks = LEADER_TASKS.get();
-  private final SharedTimer timer = SharedTimer.get();
+  private final WorkerPool roleChanges;
+  private final WorkerPool leaderTasks;
+  private final SharedTimer timer;
+
+  ThreadCallbackScheduler(ProcessResources resources) {
+    roleChanges = resources.get(ROLE_CHANGES);
+    leaderTasks = resources.get(LEADER_TASKS);
+    timer = SharedTimer.of(resources);
+  }
 
   @Override
   public Executor forRoleChanges() {

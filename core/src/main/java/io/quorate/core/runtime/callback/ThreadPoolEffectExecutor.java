@@ -9,6 +9,7 @@ import io.quorate.api.effect.GivenUp;
 import io.quorate.api.effect.RetryLaterException;
 import io.quorate.core.port.EffectHost;
 import io.quorate.core.runtime.ProcessResource;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.runtime.ReplicaContext;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.ThreadPools;
@@ -60,9 +61,11 @@ public final class ThreadPoolEffectExecutor implements EffectHost {
 
   private final Map<String, HandlerPool> pools = new TreeMap<>();
   private final Map<String, EffectOptions> types = new TreeMap<>();
+  private final ProcessResources resources;
 
   /** Creates an executor with the given handlers, keyed by effect type. */
-  public ThreadPoolEffectExecutor(Map<String, Registration> handlers) {
+  public ThreadPoolEffectExecutor(ProcessResources resources, Map<String, Registration> handlers) {
+    this.resources = resources;
     handlers.forEach((type, registration) -> {
       types.put(type, registration.options());
       ClassLoader loader = Thread.currentThread().getContextClassLoader();
@@ -102,7 +105,7 @@ public final class ThreadPoolEffectExecutor implements EffectHost {
    * A single call to an effect handler. Only the first of completion, timeout and cancellation
    * takes effect.
    */
-  private static final class Call implements Running {
+  private final class Call implements Running {
     private final String type;
     private final HandlerPool pool;
     private final byte[] payload;
@@ -133,10 +136,10 @@ public final class ThreadPoolEffectExecutor implements EffectHost {
         ReplicaContext context = ReplicaContext.current();
         long timeoutNanos = TimeUnit.NANOSECONDS.convert(attempt.timeout());
         timeout =
-            TIMEOUTS
-                .get()
+            resources
+                .get(TIMEOUTS)
                 .schedule(context.wrap(this::timeOut), timeoutNanos, TimeUnit.NANOSECONDS);
-        THREADS.get().execute(context.wrap(task));
+        resources.get(THREADS).execute(context.wrap(task));
       } catch (OutOfMemoryError e) {
         fail("cannot start a thread for the effect handler: " + e.getMessage(), false);
       }
@@ -173,7 +176,7 @@ public final class ThreadPoolEffectExecutor implements EffectHost {
     private void timeOut() {
       fail("the handler timed out after " + attempt.timeout().toMillis() + " ms", false);
       // An interrupt waits for the handler's file I/O, which must not delay the other timeouts.
-      THREADS.get().execute(() -> task.cancel(true));
+      resources.get(THREADS).execute(() -> task.cancel(true));
     }
 
     /** Cancels the attempt's timeout. Returns false if the attempt had already finished. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.Role;
 import io.quorate.api.RoleChange;
+import io.quorate.core.runtime.ProcessResources;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +27,7 @@ class RoleChangeQueueTest {
     List<Long> delivered = new ArrayList<>();
     RoleChangeQueue feed =
         new RoleChangeQueue(
-            new ThreadCallbackScheduler(),
+            new ThreadCallbackScheduler(ProcessResources.SHARED),
             change -> {
               first.countDown();
               awaitUninterruptibly(go);
@@ -49,7 +50,8 @@ class RoleChangeQueueTest {
   void roleChangeDoesNotWaitBehindLeaderTasksOfOtherGroups() throws InterruptedException {
     CountDownLatch delivered = new CountDownLatch(1);
     CountDownLatch ranFirst = new CountDownLatch(1_000);
-    CallbackGroup tasks = new CallbackGroup(new ThreadCallbackScheduler().forLeaderTasks());
+    CallbackGroup tasks =
+        new CallbackGroup(new ThreadCallbackScheduler(ProcessResources.SHARED).forLeaderTasks());
     for (int i = 0; i < 2_000; i++) {
       tasks.execute(() -> {
         if (delivered.getCount() > 0) {
@@ -58,7 +60,8 @@ class RoleChangeQueueTest {
         }
       });
     }
-    new RoleChangeQueue(new ThreadCallbackScheduler(), change -> delivered.countDown())
+    new RoleChangeQueue(
+            new ThreadCallbackScheduler(ProcessResources.SHARED), change -> delivered.countDown())
         .offer(change(1));
     delivered.await();
     assertThat(ranFirst.getCount()).isPositive();

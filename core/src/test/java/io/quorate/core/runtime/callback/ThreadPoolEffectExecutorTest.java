@@ -9,6 +9,7 @@ import io.quorate.api.effect.EffectHandler;
 import io.quorate.api.effect.EffectOptions;
 import io.quorate.api.effect.RetryLaterException;
 import io.quorate.core.port.EffectHost;
+import io.quorate.core.runtime.ProcessResources;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -89,6 +90,7 @@ class ThreadPoolEffectExecutorTest {
 
   private static EffectHost host(EffectHandler handler) {
     return new ThreadPoolEffectExecutor(
+        ProcessResources.SHARED,
         Map.of(
             "mail",
             new ThreadPoolEffectExecutor.Registration(

@@ -7,7 +7,7 @@ import java.util.concurrent.Executor;
 /** An executor that runs tasks on the calling thread, because the browser has only one thread. */
 public final class CallbackExecutor implements Executor {
   /** The shared, stateless instance. */
-  public static final Executor CURRENT = new CallbackExecutor();
+  public static final Executor SHARED = new CallbackExecutor();
 
   private CallbackExecutor() {}
 

@@ -3,6 +3,7 @@
 package io.quorate.disk.guice;
 
 import com.google.inject.Module;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.disk.DiskStorageEngine;
 import io.quorate.disk.LogOptions;
 import io.quorate.disk.LogStorageType;
@@ -43,7 +44,12 @@ public final class DiskStoragePlugin implements StoragePlugin {
   @Override
   public Module configure(ConfigSection section) {
     LogOptions options = read(section);
-    return binder -> binder.bind(StorageEngine.class).toInstance(new DiskStorageEngine(options));
+    return binder -> {
+      var resources = binder.getProvider(ProcessResources.class);
+      binder
+          .bind(StorageEngine.class)
+          .toProvider(() -> new DiskStorageEngine(options.withResources(resources.get())));
+    };
   }
 
   static LogOptions read(ConfigSection section) {
@@ -69,6 +75,11 @@ public final class DiskStoragePlugin implements StoragePlugin {
             DataSize.ofKibibytes(64),
             new DataSize(1L << 30));
     return new LogOptions(
-        log, durability == Durability.FSYNC, memtable.bytes(), recycled, segment.bytes());
+        log,
+        durability == Durability.FSYNC,
+        memtable.bytes(),
+        recycled,
+        segment.bytes(),
+        defaults.resources());
   }
 }

@@ -326,7 +326,9 @@ final class SegmentAllocator {
     long due = Math.min(next.bytes(), used * next.bytes() / (capacity * 3 / 4));
     if (next.written() < due) {
       PreallocatedFile stepping = next;
-      step = CompletableFuture.runAsync(() -> advance(stepping, due), THREADS.get());
+      step =
+          CompletableFuture.runAsync(
+              () -> advance(stepping, due), options.resources().get(THREADS));
     }
   }
 

@@ -4,6 +4,7 @@ package io.quorate.disk.segments;
 
 import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.disk.files.ErrorHints;
 import io.quorate.disk.files.LogFiles;
 import io.quorate.disk.files.MetadataRecord;
@@ -91,7 +92,8 @@ public final class SegmentFiles implements LogFiles {
 
   /** Opens existing segments without modifying them. */
   public static SegmentFiles openReadOnly(Path path, long markerSequence) {
-    SegmentOptions none = new SegmentOptions(false, SegmentOptions.BYTES_MIN, 0);
+    SegmentOptions none =
+        new SegmentOptions(false, SegmentOptions.BYTES_MIN, 0, ProcessResources.SHARED);
     SegmentFiles files = new SegmentFiles(path, none, true, FileChannel::open);
     files.open(markerSequence);
     return files;

@@ -3,6 +3,7 @@
 package io.quorate.disk.segments;
 
 import io.quorate.core.check.Check;
+import io.quorate.core.runtime.ProcessResources;
 
 /**
  * Options for segment files.
@@ -11,8 +12,10 @@ import io.quorate.core.check.Check;
  * @param segmentBytes the preallocated size of one file; a larger write group gets a file sized to
  *     fit
  * @param spares the number of retired files kept for reuse; exceeded if more are freed at once
+ * @param resources the owner of the threads that allocate the files
  */
-public record SegmentOptions(boolean sync, long segmentBytes, int spares) {
+public record SegmentOptions(
+    boolean sync, long segmentBytes, int spares, ProcessResources resources) {
   /** Minimum segment size. */
   public static final long BYTES_MIN = 64 << 10;
 

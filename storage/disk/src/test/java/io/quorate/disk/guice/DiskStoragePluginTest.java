@@ -9,6 +9,7 @@ import com.google.inject.Guice;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.DurableWrite;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.disk.LogOptions;
 import io.quorate.disk.LogStorageType;
 import io.quorate.node.config.ConfigDocument;
@@ -44,7 +45,9 @@ final class DiskStoragePluginTest {
             .findFirst()
             .orElseThrow();
     ConfigDocument document = ConfigDocument.parse("quorate.disk {}");
-    return Guice.createInjector(plugin.configure(section(document)))
+    return Guice.createInjector(
+            binder -> binder.bind(ProcessResources.class).toInstance(ProcessResources.SHARED),
+            plugin.configure(section(document)))
         .getInstance(StorageEngine.class);
   }
 
@@ -66,7 +69,9 @@ final class DiskStoragePluginTest {
             }
             """);
     assertThat(DiskStoragePlugin.read(section(document)))
-        .isEqualTo(new LogOptions(LogStorageType.SEGMENTS, false, 8 << 20, 5, 16 << 20));
+        .isEqualTo(
+            new LogOptions(
+                LogStorageType.SEGMENTS, false, 8 << 20, 5, 16 << 20, ProcessResources.SHARED));
     assertThat(document.problems()).isEmpty();
     document.refuseUnknownKeys("quorate");
     assertThat(document.problems()).isEmpty();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.disk.files.DurableFiles;
 import io.quorate.sim.mutant.SourceMutant;
 import java.io.IOException;
@@ -134,7 +135,7 @@ final class FailedSyncTest {
     }
 
     private static SegmentOptions options(boolean sync) {
-      return new SegmentOptions(sync, 64 << 10, 1);
+      return new SegmentOptions(sync, 64 << 10, 1, ProcessResources.SHARED);
     }
 
     /** Reopens the log as after a restart, and treats all recovered entries as acknowledged. */

@@ -3,6 +3,7 @@
 package io.quorate.disk.segments;
 
 import io.quorate.core.log.Entry;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.disk.files.MetadataRecord;
 import io.quorate.disk.segments.SegmentIndex.Location;
 import java.io.IOException;
@@ -186,7 +187,7 @@ public final class SegmentCorruptor {
   }
 
   private static SegmentOptions options() {
-    return new SegmentOptions(false, SegmentOptions.BYTES_MIN, 0);
+    return new SegmentOptions(false, SegmentOptions.BYTES_MIN, 0, ProcessResources.SHARED);
   }
 
   private static Location locate(Path log, long markerSequence, long slot, boolean copy) {

@@ -11,8 +11,10 @@ import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.Refusal;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.session.KeepAliveCommand;
 import io.quorate.grpc.BearerToken;
+import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.TransportLimits;
 import io.quorate.grpc.client.ClientConfig;
 import io.quorate.grpc.client.GrpcGateway;
@@ -196,7 +198,13 @@ final class SessionOwnershipTest {
     var leader = cluster.node(cluster.awaitLeader());
     var token = new BearerToken(tokenFile(caller), false);
     var config =
-        new ClientConfig(leader.config().group(), null, token, TransportLimits.DEFAULT, false);
+        new ClientConfig(
+            EventLoops.of(ProcessResources.SHARED),
+            leader.config().group(),
+            null,
+            token,
+            TransportLimits.DEFAULT,
+            false);
     boolean renews = kind == CommandKind.KEEP_ALIVE;
     byte[] payload = renews ? KeepAliveCommand.encode(new long[] {0, session}, 2) : PUT;
     var reply = new Reply(new CompletableFuture<>());

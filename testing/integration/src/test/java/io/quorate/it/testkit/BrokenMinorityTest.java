@@ -19,6 +19,7 @@ import io.quorate.core.events.EventRetentionConfig;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.runtime.SystemClock;
 import io.quorate.core.runtime.ThreadHost;
 import io.quorate.core.verify.ResultHashHistory;
@@ -204,7 +205,11 @@ public class BrokenMinorityTest {
     var clock = new SystemClock();
     try (LogClient client =
         LogClient.start(
-            replicas, clock, new ThreadHost(clock), ClientOptions.DEFAULT, new Random(1))) {
+            replicas,
+            clock,
+            new ThreadHost(ProcessResources.SHARED, clock),
+            ClientOptions.DEFAULT,
+            new Random(1))) {
       assertThat(client.read(new byte[0], ReadConsistency.LINEARIZABLE))
           .as("the read behind the hint")
           .succeedsWithin(SOON);

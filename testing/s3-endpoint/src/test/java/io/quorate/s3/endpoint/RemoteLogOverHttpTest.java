@@ -12,6 +12,7 @@ import io.quorate.core.log.Checksums;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.node.backup.BackupManifest;
 import io.quorate.node.plugin.BackupStore;
 import io.quorate.s3.backup.S3BackupStore;
@@ -40,7 +41,8 @@ final class RemoteLogOverHttpTest extends ServerTestBase {
   @BeforeEach
   void open() throws IOException {
     start(S3Endpoint.Options.DIRECTORY_BUCKETS);
-    var location = new StoreLocation.Bucket(EmbeddedS3Harness.access(endpoint), true);
+    var location =
+        new StoreLocation.Bucket(EmbeddedS3Harness.access(endpoint), true, ProcessResources.SHARED);
     shared = new S3SharedLog(location, "p", 1 << 16, new S3ObjectStoreFactory(location, "p"));
     log = shared.remoteLog(GROUP).orElseThrow();
   }
