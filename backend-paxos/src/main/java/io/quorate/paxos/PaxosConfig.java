@@ -29,8 +29,8 @@ public record PaxosConfig(
    *     starts phase 1 or promises a ballot to another proposer
    * @param electionTimeoutMax the maximum election timeout; each timeout is chosen randomly between
    *     the two bounds
-   * @param patienceMax the limit to which {@code electionTimeoutMax} grows when heartbeats arrive
-   *     late
+   * @param adaptiveTimeoutMax the limit to which {@code electionTimeoutMax} grows when heartbeats
+   *     arrive late
    * @param heartbeatInterval the time between heartbeats; at most a third of {@code
    *     electionTimeoutMin}
    * @param diskStallTimeout how long a write may take before the leader gives up leadership
@@ -38,7 +38,7 @@ public record PaxosConfig(
   public record Timing(
       Duration electionTimeoutMin,
       Duration electionTimeoutMax,
-      Duration patienceMax,
+      Duration adaptiveTimeoutMax,
       Duration heartbeatInterval,
       Duration diskStallTimeout) {
     /** Validates that the durations are in range and consistent with each other. */
@@ -47,7 +47,11 @@ public record PaxosConfig(
       CHECK.requirePositive(electionTimeoutMin, "election-timeout");
       CHECK.requirePositive(diskStallTimeout, "disk-stall-timeout");
       CHECK.checkElectionTimeout(
-          electionTimeoutMin, electionTimeoutMax, patienceMax, heartbeatInterval, "proposers");
+          electionTimeoutMin,
+          electionTimeoutMax,
+          adaptiveTimeoutMax,
+          heartbeatInterval,
+          "proposers");
     }
 
     /**

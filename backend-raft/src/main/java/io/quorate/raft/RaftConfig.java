@@ -23,8 +23,8 @@ public record RaftConfig(
    *     campaigns or votes for another candidate
    * @param electionTimeoutMax the maximum election timeout; each timeout is chosen randomly between
    *     the two bounds
-   * @param patienceMax the limit to which {@code electionTimeoutMax} grows when heartbeats arrive
-   *     late; the minimum grows with it
+   * @param adaptiveTimeoutMax the limit to which {@code electionTimeoutMax} grows when heartbeats
+   *     arrive late; the minimum grows with it
    * @param heartbeatInterval the time between heartbeats; at most a third of {@code
    *     electionTimeoutMin}
    * @param diskStallTimeout how long a write may take before the replica gives up leadership and
@@ -35,7 +35,7 @@ public record RaftConfig(
   public record Timing(
       Duration electionTimeoutMin,
       Duration electionTimeoutMax,
-      Duration patienceMax,
+      Duration adaptiveTimeoutMax,
       Duration heartbeatInterval,
       Duration diskStallTimeout,
       Duration rest) {
@@ -45,7 +45,11 @@ public record RaftConfig(
       CHECK.requirePositive(electionTimeoutMin, "election-timeout");
       CHECK.requirePositive(diskStallTimeout, "disk-stall-timeout");
       CHECK.checkElectionTimeout(
-          electionTimeoutMin, electionTimeoutMax, patienceMax, heartbeatInterval, "candidates");
+          electionTimeoutMin,
+          electionTimeoutMax,
+          adaptiveTimeoutMax,
+          heartbeatInterval,
+          "candidates");
       CHECK.requireAtMost(rest, QuiescenceTracker.MAX_PAUSE, "idle-heartbeat-delay");
     }
 
@@ -54,7 +58,7 @@ public record RaftConfig(
       return new Timing(
           electionTimeoutMin,
           electionTimeoutMax,
-          patienceMax,
+          adaptiveTimeoutMax,
           heartbeatInterval,
           diskStallTimeout,
           pause);

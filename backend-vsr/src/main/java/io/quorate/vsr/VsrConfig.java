@@ -20,8 +20,8 @@ public record VsrConfig(
    *
    * @param viewChangeTimeout the time without contact with the primary before a replica votes for a
    *     view change; each timeout is chosen randomly between half this value and the full value
-   * @param patienceMax the limit to which {@code viewChangeTimeout} grows when heartbeats arrive
-   *     late
+   * @param adaptiveTimeoutMax the limit to which {@code viewChangeTimeout} grows when heartbeats
+   *     arrive late
    * @param heartbeatInterval the time between heartbeats; at most a sixth of {@code
    *     viewChangeTimeout}
    * @param diskStallTimeout how long a write may take before the primary steps down
@@ -30,7 +30,7 @@ public record VsrConfig(
    */
   public record Timing(
       Duration viewChangeTimeout,
-      Duration patienceMax,
+      Duration adaptiveTimeoutMax,
       Duration heartbeatInterval,
       Duration diskStallTimeout,
       Duration rest) {
@@ -40,7 +40,7 @@ public record VsrConfig(
       CHECK.requirePositive(viewChangeTimeout, "view-change-timeout");
       CHECK.requirePositive(diskStallTimeout, "disk-stall-timeout");
       CHECK.checkAdaptiveLimit(
-          patienceMax, "view-change-timeout-max", viewChangeTimeout, "view-change-timeout");
+          adaptiveTimeoutMax, "view-change-timeout-max", viewChangeTimeout, "view-change-timeout");
       CHECK.require(
           heartbeatInterval.multipliedBy(6).compareTo(viewChangeTimeout) <= 0,
           "heartbeat-interval",
@@ -50,7 +50,8 @@ public record VsrConfig(
 
     /** Returns a copy with the given extra delay between the heartbeats of an idle group. */
     public Timing withRest(Duration pause) {
-      return new Timing(viewChangeTimeout, patienceMax, heartbeatInterval, diskStallTimeout, pause);
+      return new Timing(
+          viewChangeTimeout, adaptiveTimeoutMax, heartbeatInterval, diskStallTimeout, pause);
     }
 
     /**
@@ -195,12 +196,12 @@ public record VsrConfig(
   }
 
   /** Returns the lower bound of the randomized view-change timeout. */
-  public long patienceMinNanos() {
+  public long viewChangeTimeoutMinNanos() {
     return timing.viewChangeTimeout.toNanos() / 2;
   }
 
   /** Returns the upper bound of the randomized view-change timeout, before any adaptive growth. */
-  public long patienceMaxNanos() {
+  public long viewChangeTimeoutMaxNanos() {
     return timing.viewChangeTimeout.toNanos();
   }
 
@@ -210,6 +211,6 @@ public record VsrConfig(
    * maximum clock drift.
    */
   public long leaseNanos() {
-    return (long) (patienceMinNanos() * (1 - safeguards.clockDriftMax));
+    return (long) (viewChangeTimeoutMinNanos() * (1 - safeguards.clockDriftMax));
   }
 }

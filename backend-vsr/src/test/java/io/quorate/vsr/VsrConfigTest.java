@@ -29,8 +29,8 @@ final class VsrConfigTest {
   @Test
   void timeoutRangesFromHalfToFullValue() {
     VsrConfig config = VsrConfig.defaults().with(new Safeguards(true, 0.1, ms(500), 0, 0));
-    assertThat(config.patienceMinNanos()).isEqualTo(ms(150).toNanos());
-    assertThat(config.patienceMaxNanos()).isEqualTo(ms(300).toNanos());
+    assertThat(config.viewChangeTimeoutMinNanos()).isEqualTo(ms(150).toNanos());
+    assertThat(config.viewChangeTimeoutMaxNanos()).isEqualTo(ms(300).toNanos());
     assertThat(config.leaseNanos()).isEqualTo(ms(135).toNanos());
   }
 

@@ -21,8 +21,6 @@ import io.quorate.paxos.codec.proto.AcceptedHead;
 import io.quorate.paxos.codec.proto.AliveHead;
 import io.quorate.paxos.codec.proto.FetchHead;
 import io.quorate.paxos.codec.proto.FetchedHead;
-import io.quorate.paxos.codec.proto.MendHead;
-import io.quorate.paxos.codec.proto.MendedHead;
 import io.quorate.paxos.codec.proto.OutbidHead;
 import io.quorate.paxos.codec.proto.PaxosHead;
 import io.quorate.paxos.codec.proto.PlaceHead;
@@ -32,6 +30,8 @@ import io.quorate.paxos.codec.proto.ReadIndexHead;
 import io.quorate.paxos.codec.proto.ReadIndexReplyHead;
 import io.quorate.paxos.codec.proto.RecallHead;
 import io.quorate.paxos.codec.proto.RecollectionHead;
+import io.quorate.paxos.codec.proto.RepairRequestHead;
+import io.quorate.paxos.codec.proto.RepairResponseHead;
 import io.quorate.paxos.codec.proto.SnapshotAckHead;
 import io.quorate.paxos.codec.proto.SnapshotChunkHead;
 import io.quorate.paxos.codec.proto.SnapshotWantedHead;
@@ -140,14 +140,14 @@ public final class PaxosCodec implements MessageCodec {
       case SnapshotWanted wanted ->
           head.setSnapshotWanted(SnapshotWantedHead.newBuilder().setSlot(wanted.slot()));
       case RepairRequest request -> {
-        MendHead.Builder part = MendHead.newBuilder();
+        RepairRequestHead.Builder part = RepairRequestHead.newBuilder();
         for (EntryId entryId : request.wanted()) {
           part.addWanted(PlaceHead.newBuilder().setSlot(entryId.slot()).setEpoch(entryId.epoch()));
         }
-        head.setMend(part);
+        head.setRepairRequest(part);
       }
       case RepairResponse response -> {
-        head.setMended(MendedHead.newBuilder().setBase(response.base()));
+        head.setRepairResponse(RepairResponseHead.newBuilder().setBase(response.base()));
         attachments = frames(response.entries());
       }
       case RecoveryRequest request ->
@@ -189,7 +189,10 @@ public final class PaxosCodec implements MessageCodec {
     long ballot = notNegative(head.getBallot(), "ballot");
     List<byte[]> attachments = wire.attachments();
     boolean hasPayload =
-        head.hasAccept() || head.hasFetched() || head.hasSnapshotChunk() || head.hasMended();
+        head.hasAccept()
+            || head.hasFetched()
+            || head.hasSnapshotChunk()
+            || head.hasRepairResponse();
     if (!hasPayload && !attachments.isEmpty()) {
       throw new MalformedMessage(
           "unexpected attachments in a message of type " + head.getKindCase());
@@ -228,11 +231,11 @@ public final class PaxosCodec implements MessageCodec {
               notNegative(head.getReadIndexReply().getSlot(), "slot"));
       case SNAPSHOT_WANTED ->
           new SnapshotWanted(ballot, notNegative(head.getSnapshotWanted().getSlot(), "slot"));
-      case MEND -> decodeRepairRequest(ballot, head.getMend());
-      case MENDED ->
+      case REPAIR_REQUEST -> decodeRepairRequest(ballot, head.getRepairRequest());
+      case REPAIR_RESPONSE ->
           new RepairResponse(
               ballot,
-              notNegative(head.getMended().getBase(), "slot"),
+              notNegative(head.getRepairResponse().getBase(), "slot"),
               ascending(Long.MAX_VALUE, attachments));
       case RECALL -> new RecoveryRequest(ballot, head.getRecall().getNonce());
       case RECOLLECTION ->
@@ -252,7 +255,7 @@ public final class PaxosCodec implements MessageCodec {
     return new FetchResponse(ballot, ascending(ballot, attachments), commit);
   }
 
-  private static RepairRequest decodeRepairRequest(long ballot, MendHead head)
+  private static RepairRequest decodeRepairRequest(long ballot, RepairRequestHead head)
       throws MalformedMessage {
     List<EntryId> wanted = new ArrayList<>(head.getWantedCount());
     for (PlaceHead entryId : head.getWantedList()) {

@@ -102,7 +102,7 @@ public final class PaxosReplica implements ReplicaCore {
         new AdaptiveTimeout(
             timing.electionTimeoutMin().toNanos(),
             timing.electionTimeoutMax().toNanos(),
-            timing.patienceMax().toNanos(),
+            timing.adaptiveTimeoutMax().toNanos(),
             heartbeatNanos);
     long nonce = seat.random().nextLong();
     this.timer = new ElectionTimer(config, log, state, timeout, seat.random());

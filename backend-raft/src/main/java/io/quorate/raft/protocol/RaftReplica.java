@@ -104,7 +104,7 @@ public final class RaftReplica implements ReplicaCore {
         new AdaptiveTimeout(
             timing.electionTimeoutMin().toNanos(),
             timing.electionTimeoutMax().toNanos(),
-            timing.patienceMax().toNanos(),
+            timing.adaptiveTimeoutMax().toNanos(),
             timing.heartbeatInterval().toNanos());
     this.appendHandler = new AppendHandler(log, state);
     this.livenessTimeoutNanos = timing.electionTimeoutMax().plus(timing.rest()).toNanos();

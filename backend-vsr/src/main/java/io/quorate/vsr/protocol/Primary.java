@@ -92,7 +92,7 @@ final class Primary implements LeaderOperations {
     boolean leases = config.safeguards().leaseReads();
     return new LeaderSettings(
         config.timing().heartbeatInterval().toNanos(),
-        config.patienceMaxNanos(),
+        config.viewChangeTimeoutMaxNanos(),
         leases ? config.leaseNanos() : 0,
         leases ? 0 : config.timing().rest().toNanos(),
         config.pipeline().batchesInFlightMax(),

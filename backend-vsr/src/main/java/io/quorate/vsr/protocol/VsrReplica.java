@@ -115,9 +115,9 @@ public final class VsrReplica implements ReplicaCore {
     this.state = new SoftState(self);
     this.timeout =
         new AdaptiveTimeout(
-            config.patienceMinNanos(),
-            config.patienceMaxNanos(),
-            config.timing().patienceMax().toNanos(),
+            config.viewChangeTimeoutMinNanos(),
+            config.viewChangeTimeoutMaxNanos(),
+            config.timing().adaptiveTimeoutMax().toNanos(),
             heartbeatNanos);
     this.viewChange = new ViewChange(config, log, group, state, readIds, timeout, seat.random());
     this.fetcher = new OpFetcher(log, config.pipeline().aheadBytesMax(), heartbeatNanos);
@@ -134,7 +134,7 @@ public final class VsrReplica implements ReplicaCore {
         new ForwardedReads(
             (primary, requestId, out) ->
                 log.send(new Outgoing(primary, new ReadIndex(log.view(), requestId)), out),
-            config.patienceMaxNanos(),
+            config.viewChangeTimeoutMaxNanos(),
             heartbeatNanos,
             seat.random().nextLong() >>> 2);
     this.router = new RequestRouter("vsr", config.safeguards().leaseReads(), log, state, reads);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * that reads the connection.
  */
 public final class ClientHistoryCheck {
-  /** What a call needs from the replica. */
+  /** The requirement that a call places on the replica. */
   public enum Need {
     /** Commands and the reads that go to the leader need everything that the client has seen. */
     LATEST_STATE,

@@ -5,7 +5,7 @@ package io.quorate.core.client;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.time.Backoff;
 
-/** What a client does when a replica refuses a request. All retry loops use this table. */
+/** The reaction of a client to a refused request. All retry loops use this table. */
 enum RefusalAction {
   /** Reports the refusal, which is the group's final answer to all attempts. */
   COMPLETE,

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ReplicaConnector {
   /**
-   * What a replica reports about itself and its group.
+   * A replica's report about itself and its group.
    *
    * @param members the addresses in its log and its configuration
    * @param announced the addresses that it and its connected peers advertise

@@ -5,7 +5,7 @@ package io.quorate.core.group;
 import java.util.List;
 
 /**
- * What a replica can show about its group's past, to a client that looks for its group.
+ * The evidence of a group's past that a replica shows to a client that looks for its group.
  *
  * @param ancestorsKnown whether the replica has applied its group id. Until then, a restored
  *     replica reports no ancestors

@@ -9,7 +9,7 @@ import io.quorate.core.log.ByteWriter;
 import java.util.List;
 
 /**
- * What a replica reports to one that has no group id yet, and to {@code recover --lost-disk}.
+ * The report of a replica to one that has no group id yet, and to {@code recover --lost-disk}.
  *
  * @param directory the id of its data directory, or 0 if that is only a cache
  * @param creation see {@link MembershipRecord}
@@ -27,7 +27,9 @@ public record IdentityReport(
     boolean hasLeader,
     List<String> addresses) {
 
-  /** What the replica can contribute to the creation of a group. The ordinals are sent to peers. */
+  /**
+   * The role that the replica can play in the creation of a group. The ordinals are sent to peers.
+   */
   public enum Stage {
     /** It is an initial member without data or group id. */
     EMPTY,

@@ -11,7 +11,10 @@ import java.util.concurrent.ConcurrentHashMap;
 final class MovedPeers {
   private final Map<NodeId, String> announced = new ConcurrentHashMap<>();
 
-  /** What each peer announced when it was last dialed. Behind NAT, that address may be unusable. */
+  /**
+   * The address that each peer announced when it was last dialed. Behind NAT, that address may be
+   * unusable.
+   */
   private final Map<NodeId, String> reached = new ConcurrentHashMap<>();
 
   void onCall(NodeId peer, String address) {

@@ -3,7 +3,7 @@
 package io.quorate.core.identity;
 
 /**
- * What a replica remembers of its last connection to a peer.
+ * The record that a replica keeps of its last connection to a peer.
  *
  * @param directory the peer's directory id, or 0 in a migrated record that lacks it
  * @param acknowledgedSlot the highest committed slot that the peer is known to have stored

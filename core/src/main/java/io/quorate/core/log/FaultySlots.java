@@ -67,7 +67,7 @@ public final class FaultySlots {
   }
 
   /** Returns the lowest faulty slots that have no repair in progress, up to {@code limit}. */
-  public List<FaultySlot> toMend(int limit) {
+  public List<FaultySlot> toRepair(int limit) {
     List<FaultySlot> found = new ArrayList<>();
     for (FaultySlot slot : faulty.values()) {
       if (found.size() == limit) {
@@ -86,7 +86,7 @@ public final class FaultySlots {
   }
 
   /** Returns true if a repair of the slot is in progress. */
-  public boolean isBeingMended(long slot) {
+  public boolean isBeingRepaired(long slot) {
     return repairing.containsKey(slot);
   }
 

@@ -30,7 +30,7 @@ public final class PendingRepairs {
   public boolean enqueue(Entry entry) {
     FaultySlot damaged = faulty.at(entry.slot());
     if (damaged == null
-        || faulty.isBeingMended(entry.slot())
+        || faulty.isBeingRepaired(entry.slot())
         || !entry.hash().equals(damaged.hash())
         || !isIntact(entry)) {
       return false;

@@ -66,7 +66,7 @@ public final class WireValues {
    * Decodes entries and verifies their bodies.
    *
    * @param epochMax the latest epoch in which an entry may have been created
-   * @param follows tells whether its second argument may come after its first
+   * @param follows returns true if its second argument may come after its first
    */
   public static List<Entry> entries(
       List<byte[]> frames, long epochMax, BiPredicate<Entry, Entry> follows)

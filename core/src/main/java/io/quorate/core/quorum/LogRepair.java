@@ -92,7 +92,7 @@ public final class LogRepair {
       return false;
     }
     deadlineNanos = now.monotonicNanos() + timeoutNanos;
-    List<FaultySlot> wanted = log.faulty().toMend(SLOTS_PER_REQUEST_MAX);
+    List<FaultySlot> wanted = log.faulty().toRepair(SLOTS_PER_REQUEST_MAX);
     // A learner may have the only intact copy that is reachable.
     List<NodeId> others = new ArrayList<>();
     log.configurations().current().members().forEach(member -> others.add(member.node()));

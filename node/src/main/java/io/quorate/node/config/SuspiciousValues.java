@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden
  */
 public final class SuspiciousValues {
-  /** The origin of the values that a backend switch has stored. Nobody can correct these. */
+  /** The origin of the values that a backend switch has stored. They cannot be corrected. */
   public static final String STORED_ORIGIN = "the backend switch";
 
   private SuspiciousValues() {}

@@ -73,9 +73,10 @@ public interface Network {
 
     /**
      * Starts serving remote clients. Until then, they must retry later or at another replica.
-     * Wrapping {@code door} disables the plain gRPC services, whose calls would bypass the wrapper.
+     * Wrapping {@code gateway} disables the plain gRPC services, whose calls would bypass the
+     * wrapper.
      */
-    void serve(LocalGateway door);
+    void serve(LocalGateway gateway);
 
     /**
      * Adds the network's counters and problems, such as an expired certificate, to the replica's

@@ -18,7 +18,10 @@ import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** What both ends of a stream between two replicas do. Callbacks run serially on one event loop. */
+/**
+ * The base class for both ends of a stream between two replicas. Callbacks run serially on one
+ * event loop.
+ */
 abstract class PeerConnection extends FrameListener
     implements HandshakeSequence.End<ConnectionFailureReason> {
   final MessageStream<Frame> wire;

@@ -101,7 +101,7 @@ public final class EntryRepair {
     }
     for (FaultySlot absent : reply.absent()) {
       boolean counts =
-          state.phase() == RaftRole.LEADER && !log.faulty().isBeingMended(absent.slot());
+          state.phase() == RaftRole.LEADER && !log.faulty().isBeingRepaired(absent.slot());
       if (counts && log.faulty().has(absent)) {
         nacks.computeIfAbsent(absent.slot(), slot -> new TreeSet<>()).add(from);
       }
@@ -177,7 +177,7 @@ public final class EntryRepair {
     return nackers != null
         && state.phase() == RaftRole.LEADER
         && nackTerm == log.term()
-        && !log.faulty().isBeingMended(slot)
+        && !log.faulty().isBeingRepaired(slot)
         && !log.configurations().current().quorumHolds(voter -> !nackers.contains(voter));
   }
 

@@ -76,7 +76,7 @@ public final class OpRepair {
       return;
     }
     compactCoveredOps();
-    List<FaultySlot> damaged = log.faulty().toMend(BATCH_SIZE);
+    List<FaultySlot> damaged = log.faulty().toRepair(BATCH_SIZE);
     if (damaged.isEmpty()) {
       nextRequestNanos =
           log.faulty().isEmpty() ? Long.MAX_VALUE : now.monotonicNanos() + retryNanos;

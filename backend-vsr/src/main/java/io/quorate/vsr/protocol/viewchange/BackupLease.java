@@ -27,7 +27,7 @@ final class BackupLease {
   private long postponedView;
 
   BackupLease(VsrConfig config) {
-    this.durationNanos = config.safeguards().leaseReads() ? config.patienceMinNanos() : 0;
+    this.durationNanos = config.safeguards().leaseReads() ? config.viewChangeTimeoutMinNanos() : 0;
   }
 
   void renew(Now now) {

@@ -61,7 +61,7 @@ public final class ViewChange {
     this.log = log;
     this.group = group;
     this.state = state;
-    this.votes = new ViewChangeVotes(config.patienceMinNanos());
+    this.votes = new ViewChangeVotes(config.viewChangeTimeoutMinNanos());
     this.leaseReads = config.safeguards().leaseReads();
     this.lease = new BackupLease(config);
     this.timer = new ViewChangeTimer(config, timeout, random);

@@ -126,7 +126,7 @@ final class ViewChangeTimer {
   void onDisconnected(Now now) {
     long nowNanos = now.monotonicNanos();
     if (!config.safeguards().leaseReads()
-        && nowNanos - followingSinceNanos >= config.patienceMaxNanos()) {
+        && nowNanos - followingSinceNanos >= config.viewChangeTimeoutMaxNanos()) {
       lastContactNanos = nowNanos - timeout.limitNanos();
       deadlineNanos = nowNanos;
     }
