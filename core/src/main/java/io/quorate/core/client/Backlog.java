@@ -50,10 +50,14 @@ final class Backlog {
     totals.overloadedUntilNanos = nowNanos + timeoutNanos;
   }
 
+  /** Returns true if any queue of the client has refused a call within the last timeout. */
+  boolean isOverloaded(long nowNanos) {
+    return nowNanos < totals.overloadedUntilNanos;
+  }
+
   /** Returns true if the queue is likely to drain without shedding. */
   boolean isTemporary(long timeoutNanos, long nowNanos) {
-    return nowNanos >= totals.overloadedUntilNanos
-        && (isShrinking() || endsWithin(timeoutNanos, nowNanos));
+    return !isOverloaded(nowNanos) && (isShrinking() || endsWithin(timeoutNanos, nowNanos));
   }
 
   /** Returns true if results are catching up with calls, for example after a pause. */

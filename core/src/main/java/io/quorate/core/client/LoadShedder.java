@@ -71,7 +71,9 @@ final class LoadShedder {
         || (growingPeriods >= GROWING_PERIODS
             && pending > peak
             && !isTemporary(pending, timeoutNanos, nowNanos))) {
-      long allowedNanos = timeoutNanos / (shedding ? HOLD_DIVISOR : START_DIVISOR);
+      // The share of a session varies, so the wait of a long queue can exceed its estimate by half.
+      boolean holds = shedding || backlog.isOverloaded(nowNanos);
+      long allowedNanos = timeoutNanos / (holds ? HOLD_DIVISOR : START_DIVISOR);
       if (exceeds(pending, Math.max(WAIT_NANOS_MIN, allowedNanos))) {
         sheddingUntilNanos = nowNanos + PERIOD_NANOS_MAX;
         backlog.onShed(timeoutNanos, nowNanos);

@@ -20,6 +20,12 @@ class OverloadMutantsTest implements MutantSuite {
                 OverloadSimulationTest.class,
                 "lastingOverloadIsNotTakenForABatch",
                 "lasting overload"),
+        named("let each session's queue grow to a third of the timeout again")
+            .replace("LoadShedder", "shedding || backlog.isOverloaded(nowNanos)", "shedding")
+            .failsTest(
+                OverloadSimulationTest.class,
+                "lastingOverloadIsNotTakenForABatch",
+                "lasting overload"),
         named("count the commit latency as waiting time")
             .replace(WaitingTimeLimiter.class, "Math.min(nanos, lastCommitNanos)", "0")
             .failsTest(

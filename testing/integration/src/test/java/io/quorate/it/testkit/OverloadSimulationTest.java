@@ -74,10 +74,11 @@ class OverloadSimulationTest {
   void lastingOverloadIsNotTakenForABatch() {
     var load = new OpenLoop(new SlowGroup("raft", 1, CAPACITY), Style.FEW_SESSIONS);
     load.run(CAPACITY / 2, 3);
-    load.run(CAPACITY * 6 / 5, 40);
+    // The first refusal comes after about 30 s, and the calls before it may wait for a timeout.
+    load.run(CAPACITY * 6 / 5, 60);
     Phase late = load.run(CAPACITY * 6 / 5, 80);
     assertThat(late.successesPerSecond()).isGreaterThan(0.9 * CAPACITY);
-    assertThat(late.slowestNanos()).as("latency in a lasting overload").isLessThan(15 * SECOND);
+    assertThat(late.slowestNanos()).as("latency in a lasting overload").isLessThan(10 * SECOND);
   }
 
   private static void checkBurst(SlowGroup group, Style style, int capacity, int factor) {
