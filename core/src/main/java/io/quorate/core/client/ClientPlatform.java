@@ -9,18 +9,7 @@ import java.util.concurrent.CompletableFuture;
 /** The parts of a client that differ between a real process and a simulation. */
 public interface ClientPlatform {
   /** The platform of simulations. It never reports a session as unreachable, and never waits. */
-  ClientPlatform DETERMINISTIC =
-      new ClientPlatform() {
-        @Override
-        public boolean retriesClose() {
-          return false; // Lost requests exercise session expiry, and recorded seeds depend on them.
-        }
-      };
-
-  /** Returns true if a request to close a session is retried, and false if it is sent once. */
-  default boolean retriesClose() {
-    return true;
-  }
+  ClientPlatform DETERMINISTIC = new ClientPlatform() {};
 
   /**
    * Returns the session object for the application.

@@ -72,7 +72,7 @@ public final class LogClient implements ReplicatedLog, LayoutAware, Actor {
     this.platform = platform;
     this.calls = new CallScheduler(directory, clock, options, random, this::wake);
     this.timeoutNanos = calls.timeoutNanos();
-    this.sessions = new SessionManager(calls, directory, platform.retriesClose());
+    this.sessions = new SessionManager(calls, directory);
     this.managed = new ManagedSession(sessions, calls);
     this.layoutChecks = new LayoutChecks(calls, managed);
     this.readResult = calls.positions()::onRead;

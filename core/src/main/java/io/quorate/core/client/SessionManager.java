@@ -5,8 +5,6 @@ package io.quorate.core.client;
 import io.quorate.api.GroupId;
 import io.quorate.api.Receipt;
 import io.quorate.api.SessionOptions;
-import io.quorate.core.port.Gateway;
-import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.session.Nonce;
 import io.quorate.core.session.OpenSessionCommand;
 import java.util.ArrayDeque;
@@ -24,14 +22,13 @@ import org.jspecify.annotations.Nullable;
 final class SessionManager {
   private final CallScheduler calls;
   private final GatewayDirectory directory;
-  private final boolean retriesClose;
+
   private final AtomicInteger open = new AtomicInteger();
   private final ArrayDeque<CompletableFuture<?>> pendingCloses = new ArrayDeque<>();
 
-  SessionManager(CallScheduler calls, GatewayDirectory directory, boolean retriesClose) {
+  SessionManager(CallScheduler calls, GatewayDirectory directory) {
     this.calls = calls;
     this.directory = directory;
-    this.retriesClose = retriesClose;
   }
 
   Nonce newNonce() {
@@ -71,14 +68,7 @@ final class SessionManager {
    * Asks the group to close a session. If the request times out, the session eventually expires.
    */
   void closeInGroup(SessionRef session) {
-    RetryingCall.Request request = session.closeRequest();
-    if (!retriesClose) {
-      Gateway leader = directory.gateway(calls.router().leader());
-      request.send(leader, ReplyUtils.IGNORED, 0);
-      leader.flush();
-      return;
-    }
-    CompletableFuture<Receipt> call = send(request);
+    CompletableFuture<Receipt> call = send(session.closeRequest());
     synchronized (this) {
       while (!pendingCloses.isEmpty() && pendingCloses.element().isDone()) {
         pendingCloses.remove();

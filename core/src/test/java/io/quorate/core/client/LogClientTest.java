@@ -408,7 +408,7 @@ class LogClientTest {
     List<byte[]> tickets = new ArrayList<>();
     session.submitRepeatable(bytes("b"), tickets::add);
     session.close(); // Closing the session stops all retries.
-    replicas.takeAll();
+    replicas.at("n1").take().getLast().reject(RefusalCode.SESSION_EXPIRED, null);
     CompletableFuture<Receipt> again = client.repeat(tickets.getFirst());
     replicas.at("n1").takeOne().replyWithSession(7, Duration.ofHours(1).toNanos());
     for (int i = 0; i < CommandResubmission.REFUSALS_MAX; i++) {

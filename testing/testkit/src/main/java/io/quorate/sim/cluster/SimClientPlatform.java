@@ -13,11 +13,6 @@ public final class SimClientPlatform implements ClientPlatform {
   SimClientPlatform() {}
 
   @Override
-  public boolean retriesClose() {
-    return DETERMINISTIC.retriesClose();
-  }
-
-  @Override
   public Session track(Session session, Runnable action) {
     onUnreachable.put(session, action);
     return session;
