@@ -39,7 +39,7 @@ class ClientOutageTest {
   @Test
   void settingsAreFollowedAfterATimeout() {
     try (var group = new LocalCluster(directory, "raft", 1, ConfigStore::new).startAll()) {
-      ConfigClient config = ConfigClient.open(failing(group, "read", 1));
+      ConfigClient config = new ConfigClient(failing(group, "read", 1));
       assertThatThrownBy(
               () -> config.follow("shop", settings -> Thread.currentThread().interrupt()))
           .isInstanceOf(InterruptedException.class);

@@ -16,30 +16,31 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class SampleConfigurationsTest {
   private static final Path DIRECTORY = Path.of("conf");
 
   @TempDir private Path temporary;
 
+  static List<Path> filesWithoutTls() throws IOException {
+    try (Stream<Path> files = Files.walk(DIRECTORY)) {
+      return files
+          .filter(Files::isRegularFile)
+          .filter(file -> !file.endsWith("raft-3-tls.conf"))
+          .toList();
+    }
+  }
+
+  /** The name of a file gives the number of members, if there are several. */
   @ParameterizedTest
-  @CsvSource({
-    "groups/orders.conf, 1",
-    "groups/stock.conf, 1",
-    "paxos-3.conf, 3",
-    "raft-1.conf, 1",
-    "raft-3.conf, 3",
-    "raft-5.conf, 5",
-    "s3-1.conf, 1",
-    "s3-3.conf, 3",
-    "vsr-3.conf, 3",
-    "vsr-5.conf, 5"
-  })
-  void everyNodeOfEachSampleCanBeConfigured(String file, int members) {
+  @MethodSource("filesWithoutTls")
+  void everyNodeOfEachSampleCanBeConfigured(Path file) {
+    String size = file.toString().replaceAll(".*-|\\D", "");
+    int members = size.isEmpty() ? 1 : Integer.parseInt(size);
     List<String> agreements = new ArrayList<>();
     for (int i = 1; i <= members; i++) {
-      QuorateConfig config = QuorateConfig.load(DIRECTORY.resolve(file), NodeId.of("n" + i));
+      QuorateConfig config = QuorateConfig.load(file, NodeId.of("n" + i));
       assertThat(config.members()).hasSize(members);
       agreements.add(config.agreement());
     }
@@ -77,23 +78,5 @@ class SampleConfigurationsTest {
                 "tls.authority", pem.toString()));
 
     assertThat(config.tls()).isPresent();
-  }
-
-  @Test
-  void coversAllSampleFiles() throws IOException {
-    try (Stream<Path> files = Files.list(DIRECTORY)) {
-      assertThat(files.map(file -> file.getFileName().toString()))
-          .containsExactlyInAnyOrder(
-              "groups",
-              "paxos-3.conf",
-              "raft-1.conf",
-              "raft-3.conf",
-              "raft-5.conf",
-              "raft-3-tls.conf",
-              "s3-1.conf",
-              "s3-3.conf",
-              "vsr-3.conf",
-              "vsr-5.conf");
-    }
   }
 }

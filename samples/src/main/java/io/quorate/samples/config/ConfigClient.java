@@ -15,16 +15,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The client that services and operators use to read, change and watch settings. */
-public final class ConfigClient implements AutoCloseable {
+public final class ConfigClient {
   private final ReplicatedLog log;
 
-  private ConfigClient(ReplicatedLog log) {
-    this.log = log;
-  }
-
   /** Creates a client. The log manages its session, and replaces it if it expires. */
-  public static ConfigClient open(ReplicatedLog log) {
-    return new ConfigClient(log);
+  public ConfigClient(ReplicatedLog log) {
+    this.log = log;
   }
 
   /** Changes a setting of a service. A null value removes the setting. */
@@ -73,8 +69,4 @@ public final class ConfigClient implements AutoCloseable {
       }
     }
   }
-
-  /** Does nothing, because the session belongs to the log. */
-  @Override
-  public void close() {}
 }

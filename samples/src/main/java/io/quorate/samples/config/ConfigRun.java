@@ -5,6 +5,7 @@ package io.quorate.samples.config;
 import io.quorate.samples.run.Child;
 import io.quorate.samples.run.Replicas;
 import io.quorate.samples.run.Run;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,29 +16,25 @@ import java.util.List;
 public final class ConfigRun {
   private static final int CHANGES_PER_ROUND = 20;
 
-  private final Run run;
-
-  private ConfigRun(Run run) {
-    this.run = run;
-  }
+  private ConfigRun() {}
 
   /**
    * Runs the sample. The arguments are the sample's directory and the options of {@code run.sh}.
    */
   public static void main(String[] arguments) {
-    System.exit(Run.of(List.of(arguments), System.out, run -> new ConfigRun(run).runScenario()));
+    Run.execute(arguments, ConfigRun::runScenario);
   }
 
-  private List<String> runScenario() throws Exception {
+  private static List<String> runScenario(Run run) throws IOException {
     List<String> faults = new ArrayList<>();
-    try (Replicas replicas = Replicas.start(run, ConfigReplica.class);
-        ConfigClient operator = ConfigClient.open(replicas.client().log())) {
+    try (Replicas replicas = Replicas.of(run, ConfigStore.class)) {
+      ConfigClient operator = new ConfigClient(replicas.client().log());
       List<Child> services =
           List.of(
               replicas.startClient("billing", Service.class, "billing"),
               replicas.startClient("search", Service.class, "search"));
       for (Child service : services) {
-        run.say(service.name() + " started with " + service.line());
+        run.report(service.name() + " started with " + service.line());
       }
       int last = 0;
       do {
@@ -48,18 +45,18 @@ public final class ConfigRun {
             operator.set(service.name(), Service.LIMIT, Integer.toString(limit));
           }
           if (run.options().chaos() && limit == first + CHANGES_PER_ROUND / 2) {
-            run.say("killed the leader, " + replicas.killLeader());
+            run.report("killed the leader, " + replicas.killLeader());
           }
         }
         for (Child service : services) {
           faults.addAll(compare(service, first, last));
         }
         if (faults.isEmpty()) {
-          run.say(
+          run.report(
               "set the limits to %s .. %s; both services saw every change".formatted(first, last));
         }
         replicas.startMissing();
-      } while (run.goesOn() && faults.isEmpty());
+      } while (run.hasTimeLeft() && faults.isEmpty());
     }
     return faults;
   }

@@ -19,8 +19,8 @@ public final class Service {
    */
   public static void main(String[] arguments) throws InterruptedException {
     GroupConfig group = GroupConfig.load(Path.of(arguments[0]), Map.of());
-    try (QuorateClient client = QuorateClient.connect(group);
-        ConfigClient config = ConfigClient.open(client.log())) {
+    try (QuorateClient client = QuorateClient.connect(group)) {
+      ConfigClient config = new ConfigClient(client.log());
       config.follow(
           arguments[1],
           settings -> System.out.println(settings.values().getOrDefault(LIMIT, "no limit")));

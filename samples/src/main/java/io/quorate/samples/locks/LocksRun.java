@@ -5,6 +5,7 @@ package io.quorate.samples.locks;
 import io.quorate.samples.run.Child;
 import io.quorate.samples.run.Replicas;
 import io.quorate.samples.run.Run;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,64 +17,60 @@ import java.util.List;
 public final class LocksRun {
   private static final String LOCK = "report";
 
-  private final Run run;
-
-  private LocksRun(Run run) {
-    this.run = run;
-  }
+  private LocksRun() {}
 
   /**
    * Runs the sample. The arguments are the sample's directory and the options of {@code run.sh}.
    */
   public static void main(String[] arguments) {
-    System.exit(Run.of(List.of(arguments), System.out, run -> new LocksRun(run).runScenario()));
+    Run.execute(arguments, LocksRun::runScenario);
   }
 
-  private List<String> runScenario() throws Exception {
+  private static List<String> runScenario(Run run) throws IOException {
     int port = run.freePort();
     List<String> faults = new ArrayList<>();
-    try (Replicas replicas = Replicas.start(run, LockReplica.class);
+    try (Replicas replicas = Replicas.of(run, LockService.class);
         FencedStorage storage = FencedStorage.start(port)) {
       String address = "http://127.0.0.1:" + port;
       Child anna = replicas.startClient("anna", Writer.class, address);
       Child ben = replicas.startClient("ben", Writer.class, address);
       for (Child writer : List.of(anna, ben)) {
-        run.say(writer.name() + " is " + writer.line());
+        run.report(writer.name() + " is " + writer.line());
       }
       int round = 0;
       do {
         round++;
         boolean even = round % 2 == 0;
         faults.addAll(
-            round(replicas, storage, even ? ben : anna, even ? anna : ben, "text " + round));
-      } while (run.goesOn());
-      run.say("stale writes attempted: " + round);
+            round(run, replicas, storage, even ? ben : anna, even ? anna : ben, "text " + round));
+      } while (run.hasTimeLeft());
+      run.report("stale writes attempted: " + round);
     }
     return faults;
   }
 
-  private List<String> round(
-      Replicas replicas, FencedStorage storage, Child first, Child second, String text) {
-    first.tell(LOCK);
+  private static List<String> round(
+      Run run, Replicas replicas, FencedStorage storage, Child first, Child second, String text) {
+    first.send(LOCK);
     long early = Long.parseLong(first.line());
     first.pause();
-    run.say("%s acquired the lock with token %s and was paused".formatted(first.name(), early));
+    run.report("%s acquired the lock with token %s and was paused".formatted(first.name(), early));
     if (run.options().chaos()) {
-      run.say("killed the leader, " + replicas.killLeader());
+      run.report("killed the leader, " + replicas.killLeader());
       replicas.startMissing();
     }
-    second.tell(LOCK);
+    second.send(LOCK);
     long late = Long.parseLong(second.line());
-    second.tell(text);
+    second.send(text);
     String answer = second.line();
-    run.say(
+    run.report(
         "%s acquired the lock with token %s; write result: %s"
             .formatted(second.name(), late, answer));
     // SIGSTOP is asynchronous, so a line sent right after the pause could still be written.
-    first.tell("late " + text);
+    first.send("late " + text);
     first.resume();
     String lateAnswer = first.line();
-    run.say("%s resumed; write result: %s".formatted(first.name(), lateAnswer));
+    run.report("%s resumed; write result: %s".formatted(first.name(), lateAnswer));
 
     List<String> faults = new ArrayList<>();
     if (late <= early) {

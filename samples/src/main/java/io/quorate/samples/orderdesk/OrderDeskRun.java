@@ -49,7 +49,7 @@ public final class OrderDeskRun {
    * Runs the sample. The arguments are the sample's directory and the options of {@code run.sh}.
    */
   public static void main(String[] arguments) {
-    System.exit(Run.of(List.of(arguments), System.out, run -> new OrderDeskRun(run).runScenario()));
+    Run.execute(arguments, run -> new OrderDeskRun(run).runScenario());
   }
 
   private List<String> runScenario() throws Exception {
@@ -68,19 +68,19 @@ public final class OrderDeskRun {
         Run.await("more orders are placed", () -> reported.size() >= before + ORDERS_BETWEEN_KILLS);
         if (run.options().chaos()) {
           provider.kill();
-          run.say(
+          run.report(
               "%s orders placed; killed the provider and the leader, %s"
                   .formatted(reported.size(), replicas.killLeader()));
           Run.pause(Duration.ofSeconds(1));
           provider = startProvider();
           replicas.startMissing();
         }
-      } while (run.goesOn());
+      } while (run.hasTimeLeft());
       closing = true;
       for (Future<?> customer : customers) {
         customer.get();
       }
-      run.say(
+      run.report(
           reported.size()
               + " orders placed; waiting until each order is paid, declined or expired");
       Run.await("no order is open", () -> orders(log).values().stream().noneMatch(this::isOpen));
@@ -139,8 +139,8 @@ public final class OrderDeskRun {
     orders.values().forEach(order -> counts.merge(order.state(), 1, Integer::sum));
     List<PaymentLedger.LedgerEntry> lines = PaymentLedger.read(ledger);
     long charges = lines.stream().filter(PaymentLedger.LedgerEntry::charged).count();
-    run.say("the group has " + orders.size() + " orders: " + counts);
-    run.say(
+    run.report("the group has " + orders.size() + " orders: " + counts);
+    run.report(
         "the payment provider made %s charges and ignored %s duplicate requests"
             .formatted(charges, lines.size() - charges));
     return OrderAudit.violations(reported, orders, lines);

@@ -41,11 +41,11 @@ public final class QueueRun {
    * Runs the sample. The arguments are the sample's directory and the options of {@code run.sh}.
    */
   public static void main(String[] arguments) {
-    System.exit(Run.of(List.of(arguments), System.out, run -> new QueueRun(run).runScenario()));
+    Run.execute(arguments, run -> new QueueRun(run).runScenario());
   }
 
   private List<String> runScenario() throws Exception {
-    try (Replicas replicas = Replicas.start(run, QueueReplica.class);
+    try (Replicas replicas = Replicas.of(run, MessageQueue.class);
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       ReplicatedLog log = replicas.client().log();
       List<Future<?>> producers = new ArrayList<>();
@@ -63,18 +63,18 @@ public final class QueueRun {
             "more messages are processed",
             () -> checker.deleted() >= before + MESSAGES_BETWEEN_KILLS);
         if (run.options().chaos()) {
-          run.say(
+          run.report(
               "%s messages sent, %s done; killed the leader, %s"
                   .formatted(checker.sent(), checker.deleted(), replicas.killLeader()));
           Run.pause(Duration.ofSeconds(1));
           replicas.startMissing();
         }
-      } while (run.goesOn());
+      } while (run.hasTimeLeft());
       sending = false;
       for (Future<?> producer : producers) {
         producer.get();
       }
-      run.say(checker.sent() + " messages sent; waiting until the queue is empty");
+      run.report(checker.sent() + " messages sent; waiting until the queue is empty");
       try (QueueClient queue = QueueClient.open(log)) {
         Run.await("the queue is empty", () -> attributes(queue).messages() == 0);
         working = false;
@@ -82,7 +82,7 @@ public final class QueueRun {
           worker.get();
         }
         List<String> dead = attributes(queue).deadLetters();
-        run.say(
+        run.report(
             "%s done, %s dead letters, %s deliveries in total"
                 .formatted(checker.deleted(), dead.size(), checker.receives()));
         return checker.violations(new TreeSet<>(dead));

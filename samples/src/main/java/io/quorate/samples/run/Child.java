@@ -96,7 +96,7 @@ public final class Child {
   }
 
   /** Writes a line to the process's standard input. */
-  public void tell(String line) {
+  public void send(String line) {
     input.println(line);
   }
 

@@ -4,6 +4,7 @@ package io.quorate.samples.run;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
+import io.quorate.api.statemachine.StateMachine;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
 import java.io.IOException;
@@ -14,8 +15,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 
 /** The replica processes of a sample, and a client connected to them. */
 public final class Replicas implements AutoCloseable {
@@ -43,8 +42,13 @@ public final class Replicas implements AutoCloseable {
     client = QuorateClient.connect(GroupConfig.load(run.options().config(), settings));
   }
 
+  /** Starts replicas of a state machine and waits for a leader. */
+  public static Replicas of(Run run, Class<? extends StateMachine> machine) throws IOException {
+    return start(run, ReplicaMain.class, machine.getName());
+  }
+
   /**
-   * Starts the replicas and waits for a leader.
+   * Starts replicas that have their own main class, and waits for a leader.
    *
    * @param main the main class, which receives the configuration file, the node ID and {@code
    *     arguments}
@@ -54,7 +58,7 @@ public final class Replicas implements AutoCloseable {
     replicas.startMissing();
     NodeId leader = replicas.awaitLeader();
     run.begin();
-    run.say(
+    run.report(
         "started replicas %s (%s); the leader is %s"
             .formatted(replicas.processes.keySet(), run.options().backend(), leader));
     return replicas;
@@ -94,32 +98,23 @@ public final class Replicas implements AutoCloseable {
   /** Kills the leader with SIGKILL and returns its name and process ID. */
   public String killLeader() {
     NodeId leader = awaitLeader();
-    Child process = processes.get(leader);
-    if (process == null) {
-      throw new IllegalStateException(leader + " was never started");
-    }
+    Child process = Objects.requireNonNull(processes.get(leader));
     process.kill();
     return leader + " (process " + process.pid() + ")";
   }
 
   private NodeId awaitLeader() {
-    AtomicReference<@Nullable NodeId> leader = new AtomicReference<>();
+    List<NodeId> leaders = new ArrayList<>();
     Run.await(
         "a leader is elected",
-        () -> {
-          processes.forEach((node, process) -> {
-            if (process.isAlive() && leads(node)) {
-              leader.set(node);
-            }
-          });
-          return leader.get() != null;
-        });
-    return Objects.requireNonNull(leader.get());
+        () -> leaders.addAll(processes.keySet().stream().filter(this::leads).toList()));
+    return leaders.getLast();
   }
 
   private boolean leads(NodeId node) {
     try {
-      return client.report(node, Duration.ofSeconds(1)).join().role() == Role.LEADER;
+      return Objects.requireNonNull(processes.get(node)).isAlive()
+          && client.report(node, Duration.ofSeconds(1)).join().role() == Role.LEADER;
     } catch (CompletionException e) {
       return false; // The replica did not respond.
     }

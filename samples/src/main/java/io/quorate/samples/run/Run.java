@@ -29,7 +29,7 @@ public final class Run implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private final Options options;
-  private final PrintStream out;
+
   private final Path files;
   private long startNanos = System.nanoTime();
   private final List<Child> children = new ArrayList<>();
@@ -38,14 +38,14 @@ public final class Run implements AutoCloseable {
 
   /** The scenario of a sample. */
   @FunctionalInterface
-  public interface Story {
+  public interface Scenario {
     /** Runs the scenario and returns one sentence for each violation. */
-    List<String> tell(Run run) throws Exception;
+    List<String> play(Run run) throws Exception;
   }
 
-  private Run(Options options, PrintStream out) throws IOException {
+  private Run(Options options) throws IOException {
     this.options = options;
-    this.out = out;
+
     this.files = Files.createTempDirectory("quorate-sample-");
     this.nextPort =
         options.port() > 0
@@ -54,12 +54,16 @@ public final class Run implements AutoCloseable {
   }
 
   /**
-   * Runs a sample.
+   * Runs a sample, and exits with status 0 on success, 1 on failure or 2 on a usage error.
    *
    * @param arguments the sample's directory, followed by the command-line options
-   * @return the exit status: 0 on success, 1 on failure, 2 on a usage error
    */
-  public static int of(List<String> arguments, PrintStream out, Story scenario) {
+  public static void execute(String[] arguments, Scenario scenario) {
+    System.exit(statusOf(List.of(arguments), scenario));
+  }
+
+  private static int statusOf(List<String> arguments, Scenario scenario) {
+    PrintStream out = System.out;
     Options options;
     try {
       options = Options.parse(arguments);
@@ -69,10 +73,10 @@ public final class Run implements AutoCloseable {
       return 2;
     }
     List<String> faults;
-    try (Run run = new Run(options, out)) {
+    try (Run run = new Run(options)) {
       Thread interrupted = new Thread(run::close, "clean-up");
       Runtime.getRuntime().addShutdownHook(interrupted);
-      faults = scenario.tell(run);
+      faults = scenario.play(run);
       Runtime.getRuntime().removeShutdownHook(interrupted);
     } catch (IOException e) {
       faults = List.of(String.valueOf(e.getMessage()));
@@ -108,13 +112,13 @@ public final class Run implements AutoCloseable {
   }
 
   /** Prints a line, prefixed with the elapsed seconds. */
-  public void say(String what) {
+  public void report(String what) {
     double seconds = (System.nanoTime() - startNanos) / 1e9;
-    out.println(String.format(Locale.ROOT, "%5.1f s  %s", seconds, what));
+    System.out.println(String.format(Locale.ROOT, "%5.1f s  %s", seconds, what));
   }
 
   /** Returns true until the run's duration has elapsed. */
-  public boolean goesOn() {
+  public boolean hasTimeLeft() {
     return System.nanoTime() - startNanos < options.time().toNanos();
   }
 

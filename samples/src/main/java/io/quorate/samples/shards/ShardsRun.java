@@ -48,7 +48,7 @@ public final class ShardsRun {
 
   /** Takes the sample's directory and the options of {@code run.sh}. */
   public static void main(String[] arguments) {
-    System.exit(Run.of(List.of(arguments), System.out, run -> new ShardsRun(run).execute()));
+    Run.execute(arguments, run -> new ShardsRun(run).execute());
   }
 
   private List<String> execute() {
@@ -61,7 +61,7 @@ public final class ShardsRun {
             key, CompletableFuture.supplyAsync(() -> write(key), Thread::startVirtualThread));
       }
       move(0, 0, 3);
-      for (int round = 1; run.goesOn(); round++) {
+      for (int round = 1; run.hasTimeLeft(); round++) {
         if (run.options().chaos()) {
           restart(round % Shards.HOSTS);
         }
@@ -85,7 +85,7 @@ public final class ShardsRun {
       stores.add(KvClient.open(clients.getLast().log()).join());
     }
     run.begin();
-    started.forEach(run::say);
+    started.forEach(run::report);
   }
 
   /** Increments a key until the run ends, and returns the number of acknowledged writes. */
@@ -104,16 +104,16 @@ public final class ShardsRun {
   }
 
   private void move(int shard, int from, int to) {
-    run.say("moving shard-%s from h%s to h%s".formatted(shard, from, to));
+    run.report("moving shard-%s from h%s to h%s".formatted(shard, from, to));
     placement.get(shard).add(to);
-    hosts.get(to).tell("start " + shard);
-    run.say("h" + to + " runs " + hosts.get(to).line());
+    hosts.get(to).send("start " + shard);
+    run.report("h" + to + " runs " + hosts.get(to).line());
     if (!run.options().backend().equals("s3")) { // S3 replicas register themselves in the bucket.
       Run.await("the new replica votes", () -> tryReplace(clients.get(shard), from, to));
     }
     placement.get(shard).remove(from);
-    hosts.get(from).tell("delete " + shard);
-    run.say("h" + from + " runs " + hosts.get(from).line());
+    hosts.get(from).send("delete " + shard);
+    run.report("h" + from + " runs " + hosts.get(from).line());
   }
 
   /** Asks the leader to replace a member, and returns true once the change is complete. */
@@ -138,9 +138,9 @@ public final class ShardsRun {
 
   private void restart(int host) {
     hosts.get(host).kill();
-    run.say("killed h" + host);
+    run.report("killed h" + host);
     hosts.set(host, launch(host));
-    run.say(awaitStart(host));
+    run.report(awaitStart(host));
   }
 
   private Child launch(int host) {
@@ -156,7 +156,7 @@ public final class ShardsRun {
             shards.template().toString(),
             Integer.toString(host),
             String.join(",", shards.addresses()));
-    shardsOf(host).forEach(shard -> child.tell("start " + shard));
+    shardsOf(host).forEach(shard -> child.send("start " + shard));
     return child;
   }
 
@@ -181,7 +181,7 @@ public final class ShardsRun {
         faults.add(key + " is " + actual + " after " + expected + " increments");
       }
     });
-    run.say(
+    run.report(
         "acknowledged writes: "
             + writers.values().stream().mapToLong(CompletableFuture::join).sum());
     return faults;

@@ -5,12 +5,10 @@ package io.quorate.samples.counter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
-import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,20 +17,8 @@ class CounterTest {
   @TempDir private Path directory;
 
   @Test
-  void counterSurvivesRestart() throws IOException {
-    int port = FreePorts.nextPort();
-    Path config =
-        Files.writeString(
-            directory.resolve("quorate.conf"),
-            """
-            quorate {
-              group = counting
-              backend = raft
-              members { n1 = "127.0.0.1:%d" }
-              data-dir = "%s"
-            }
-            """
-                .formatted(port, directory.resolve("data")));
+  void counterSurvivesRestart() {
+    Path config = new LocalCluster(directory, "raft", 1).configFile();
 
     assertThat(run(config)).endsWith("the counter is 3\n");
     assertThat(run(config)).endsWith("the counter is 6\n");
