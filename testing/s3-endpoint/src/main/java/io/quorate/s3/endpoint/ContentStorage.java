@@ -9,17 +9,29 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Stores the content of objects. Callers must serialize calls for the same key. */
+/**
+ * Stores the content of objects. Callers must serialize calls for the same key. The default methods
+ * suit a storage that keeps nothing across restarts.
+ */
 interface ContentStorage extends AutoCloseable {
 
   /** Returns the objects that existed when the storage was opened, keyed by {@code bucket/key}. */
-  Map<String, StoredObject> objects() throws IOException;
+  default Map<String, StoredObject> objects() throws IOException {
+    return Map.of();
+  }
 
-  /** Returns the current object without its headers and ETag, or null if there is none. */
-  @Nullable StoredObject find(String key) throws IOException;
+  /**
+   * Returns the current object without its headers and ETag, or null if there is none. It is called
+   * only after a disk failure.
+   */
+  default @Nullable StoredObject find(String key) throws IOException {
+    return null;
+  }
 
   /** Returns the explicitly created buckets and their creation times. */
-  Map<String, Instant> buckets() throws IOException;
+  default Map<String, Instant> buckets() throws IOException {
+    return Map.of();
+  }
 
   /** Reads a stream into temporary storage, which need not be durable. */
   ObjectContent receive(InputStream in) throws IOException, S3ErrorException;
@@ -32,20 +44,23 @@ interface ContentStorage extends AutoCloseable {
    *
    * @return the content at its final location
    */
-  ObjectContent store(String key, StoredObject object) throws IOException, S3ErrorException;
+  default ObjectContent store(String key, StoredObject object)
+      throws IOException, S3ErrorException {
+    return object.content();
+  }
 
   /** Removes the metadata of a replaced or deleted object. */
-  void removeMetadata(String key, StoredObject old);
+  default void removeMetadata(String key, StoredObject old) {}
 
   /** Durably deletes an object. */
-  void delete(String key, StoredObject old) throws IOException;
+  default void delete(String key, StoredObject old) throws IOException {}
 
   /** Records a bucket, so that it exists even when empty. */
-  void createBucket(String bucket) throws IOException;
+  default void createBucket(String bucket) throws IOException {}
 
   /** Removes the record of a bucket. */
-  void removeBucket(String bucket) throws IOException;
+  default void removeBucket(String bucket) throws IOException {}
 
   @Override
-  void close();
+  default void close() {}
 }

@@ -6,12 +6,9 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** Stores objects in memory. They are lost when the server stops. */
 final class MemoryStorage implements ContentStorage {
@@ -57,22 +54,6 @@ final class MemoryStorage implements ContentStorage {
   }
 
   @Override
-  public Map<String, StoredObject> objects() {
-    return Map.of();
-  }
-
-  @Override
-  public @Nullable StoredObject find(String key) {
-    // This method is called only after a disk failure, which cannot occur with in-memory storage.
-    return null;
-  }
-
-  @Override
-  public Map<String, Instant> buckets() {
-    return Map.of();
-  }
-
-  @Override
   public ObjectContent receive(InputStream in) throws IOException, S3ErrorException {
     byte[] bytes;
     try {
@@ -99,24 +80,4 @@ final class MemoryStorage implements ContentStorage {
     }
     return new MemoryContent(chunks, size);
   }
-
-  @Override
-  public ObjectContent store(String key, StoredObject fresh) {
-    return fresh.content();
-  }
-
-  @Override
-  public void removeMetadata(String key, StoredObject old) {}
-
-  @Override
-  public void delete(String key, StoredObject old) {}
-
-  @Override
-  public void createBucket(String bucket) {}
-
-  @Override
-  public void removeBucket(String bucket) {}
-
-  @Override
-  public void close() {}
 }
