@@ -2,6 +2,7 @@
 
 package io.quorate.bench.idle;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.quorate.api.GroupId;
 import io.quorate.api.HostedGroup;
 import io.quorate.bench.WorkerJvm;
@@ -13,8 +14,11 @@ import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateHost;
 import io.quorate.node.QuorateNode;
 import io.quorate.samples.counter.Counter;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +64,7 @@ public final class IdleHost {
   }
 
   private Object handle(String[] words, List<String> arguments)
-      throws InterruptedException, TimeoutException {
+      throws IOException, InterruptedException, TimeoutException {
     int number = Integer.parseInt(words[1]);
     return switch (words[0]) {
       case "start" -> start(number, arguments);
@@ -139,7 +143,7 @@ public final class IdleHost {
   }
 
   /** Lets the groups become idle for the given time, and then measures for the same time. */
-  private IdleResourceUsage measure(Duration time) throws InterruptedException {
+  private IdleResourceUsage measure(Duration time) throws IOException, InterruptedException {
     Thread.sleep(time);
     long messages = messagesSent();
     long cpuNanos = ResourceUsage.processCpuNanos();
@@ -147,12 +151,13 @@ public final class IdleHost {
     Thread.sleep(time);
     double seconds = (System.nanoTime() - fromNanos) / 1e9;
     cpuNanos = ResourceUsage.processCpuNanos() - cpuNanos;
-    int threads = ProcessStats.threads();
-    int files = ProcessStats.openFiles();
+    int threads = (int) processStatus("Threads");
+    var system = (UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+    int files = (int) system.getOpenFileDescriptorCount();
     messages = messagesSent() - messages;
     System.gc();
     return new IdleResourceUsage(
-        ProcessStats.residentBytes() >> 20,
+        processStatus("VmRSS") >> 10,
         ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() >> 20,
         threads,
         ManagementFactory.getThreadMXBean().getPeakThreadCount(),
@@ -181,5 +186,11 @@ public final class IdleHost {
     return replicas.stream()
         .mapToLong(replica -> replica.node().status().counters().getOrDefault("messages_sent", 0L))
         .sum();
+  }
+
+  /** Reads a number about this process from Linux. Sizes are in KiB. */
+  private static long processStatus(String name) throws IOException {
+    String status = Files.readString(Path.of("/proc/self/status"));
+    return Long.parseLong(status.replaceFirst("(?s).*\n" + name + ":\\s*(\\d+).*", "$1"));
   }
 }
