@@ -5,22 +5,17 @@ package io.quorate.bench.compare;
 import io.quorate.bench.guice.BackendPlugins;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.config.ConfigurationException;
-import io.quorate.node.plugin.BackendPlugin;
 import io.quorate.node.plugin.StartException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.ServiceLoader;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Looks up contenders by name: Quorate's backends and third-party libraries (peers). */
 public final class ContenderRegistry {
   /** Names of the backends on the class path. */
-  public static final List<String> BACKENDS =
-      ServiceLoader.load(BackendPlugin.class, ContenderRegistry.class.getClassLoader()).stream()
-          .map(plugin -> plugin.get().name())
-          .toList();
+  public static final List<String> BACKENDS = BackendPlugins.names();
 
   /** The name of the bare gRPC server, which is a reference and is never ranked. */
   public static final String ECHO = "echo";

@@ -14,12 +14,9 @@ import io.quorate.s3.request.BlockingObjectStoreClient;
 import io.quorate.s3.storage.StoreLocation;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -30,7 +27,6 @@ final class ExternalBucket implements AutoCloseable {
   private static final String SECTION = "quorate.s3";
   private static final long REQUEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final int CHECK_ATTEMPTS = 2;
-  private static final int PARALLEL_DELETES = 32;
 
   /** The time to wait for PUTs that were in flight when the replicas stopped. */
   private static final Duration DRAIN_TIME = Duration.ofMillis(500);
@@ -77,9 +73,7 @@ final class ExternalBucket implements AutoCloseable {
     ObjectResult result;
     int attempts = 0;
     do {
-      CompletableFuture<ObjectResult> response = new CompletableFuture<>();
-      store.submit(request, REQUEST_TIMEOUT_NANOS, response::complete);
-      result = response.join();
+      result = BlockingObjectStoreClient.sendOnce(store, request, REQUEST_TIMEOUT_NANOS).join();
     } while (result.isTransient() && ++attempts < CHECK_ATTEMPTS);
     String cause =
         switch (result) {
@@ -98,9 +92,9 @@ final class ExternalBucket implements AutoCloseable {
   public void close() {
     try (ObjectStore store = AwsObjectStore.open(access)) {
       BlockingObjectStoreClient bucket = BlockingObjectStoreClient.forInspection(store);
-      deleteAll(bucket);
+      bucket.deleteAll(bucket.listKeys(prefix + "/"));
       Thread.sleep(DRAIN_TIME);
-      deleteAll(bucket);
+      bucket.deleteAll(bucket.listKeys(prefix + "/"));
     } catch (IOException e) {
       throw new RunFailedException(
           "cannot delete the objects under %s/ in bucket %s: %s. Delete them manually"
@@ -108,19 +102,6 @@ final class ExternalBucket implements AutoCloseable {
           e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    }
-  }
-
-  private void deleteAll(BlockingObjectStoreClient bucket) throws IOException {
-    Deque<BlockingObjectStoreClient.PendingRequest> deletes = new ArrayDeque<>();
-    for (ObjectResult.Item item : bucket.list(prefix + "/")) {
-      deletes.add(bucket.submit(new ObjectRequest.Delete(item.key())));
-      if (deletes.size() == PARALLEL_DELETES) {
-        bucket.awaitResult(deletes.remove());
-      }
-    }
-    for (BlockingObjectStoreClient.PendingRequest delete : deletes) {
-      bucket.awaitResult(delete);
     }
   }
 }
