@@ -2,12 +2,17 @@
 
 package io.quorate.bench;
 
-/** Names the launcher script in commands that are printed for the user. */
+/** Builds the commands that are printed for the user. */
 public final class Launcher {
   private Launcher() {}
 
   /** Returns the script that a user runs to get this class path. */
   public static String command() {
     return System.getProperty("quorate.command", "./quorate");
+  }
+
+  /** Quotes a command-line argument for a POSIX shell, if it needs quotes. */
+  public static String quote(String text) {
+    return text.matches("[\\w./:=,@%+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 }

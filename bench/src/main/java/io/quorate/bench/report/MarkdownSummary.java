@@ -17,7 +17,7 @@ final class MarkdownSummary {
     List<String> blocks = new ArrayList<>(List.of("# Quorate comparison\n"));
     if (!results.arguments().isEmpty()) {
       String arguments =
-          results.arguments().stream().map(MarkdownSummary::quote).collect(Collectors.joining(" "));
+          results.arguments().stream().map(Launcher::quote).collect(Collectors.joining(" "));
       // Unlike a fenced block, an indented one cannot be ended by its content.
       blocks.add((Launcher.command() + " " + arguments).indent(4));
     }
@@ -78,11 +78,5 @@ final class MarkdownSummary {
 
   private static String escape(String text) {
     return text.replaceAll("\\p{Cntrl}", " ").replaceAll("[\\\\`*_\\[\\]<>|&~$]", "\\\\$0");
-  }
-
-  private static String quote(String argument) {
-    return argument.matches("[\\w@%+=:,./-]+")
-        ? argument
-        : "'" + argument.replace("'", "'\\''") + "'";
   }
 }

@@ -111,7 +111,7 @@ final class MemberCommands {
       MemberChange change = change();
       try (QuorateClient client = group.connect()) {
         MembershipChangeRunner progress =
-            new MembershipChangeRunner(client, change, group.timeout(), spec().commandLine());
+            new MembershipChangeRunner(client, change, group.timeout(), out(), err());
         return dryRun ? progress.dryRun(force) : progress.run(force, json);
       }
     }

@@ -9,7 +9,6 @@ import io.quorate.api.error.NotLeader;
 import io.quorate.api.error.Overloaded;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.ErrorHandler;
-import io.quorate.cli.support.EscapingWriter;
 import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Json;
@@ -29,7 +28,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 
 /** Requests a membership change and tracks it until it completes. */
 final class MembershipChangeRunner {
@@ -50,12 +48,16 @@ final class MembershipChangeRunner {
   private long lastSlotAtFirstRejection;
 
   MembershipChangeRunner(
-      QuorateClient client, MemberChange change, Duration timeout, CommandLine commandLine) {
+      QuorateClient client,
+      MemberChange change,
+      Duration timeout,
+      PrintWriter out,
+      PrintWriter err) {
     this.client = client;
     this.change = change;
     this.timeout = timeout;
-    this.out = new EscapingWriter(commandLine.getOut());
-    this.err = new EscapingWriter(commandLine.getErr());
+    this.out = out;
+    this.err = err;
   }
 
   /** Prints the result of a dry run. Fails the command if the change would be rejected. */
@@ -177,7 +179,7 @@ final class MembershipChangeRunner {
     try {
       return LeaderMembershipView.tryFetch(client, timeout);
     } catch (CompletionException e) {
-      // A failed query says nothing about a change that has been requested.
+      // A failed query reveals nothing about a change that has been requested.
       Throwable cause = ErrorHandler.unwrap(e);
       if (submitted || indeterminate || cause instanceof NotLeader || cause instanceof Overloaded) {
         return null;

@@ -4,7 +4,6 @@ package io.quorate.cli.bench;
 
 import static io.quorate.cli.bench.CompareOptionParser.parseEnum;
 
-import io.quorate.bench.FileErrors;
 import io.quorate.bench.TempDirectories;
 import io.quorate.bench.compare.BenchmarkRunConfig;
 import io.quorate.bench.compare.BenchmarkRunConfig.Durability;
@@ -13,25 +12,16 @@ import io.quorate.bench.compare.CompareOptions;
 import io.quorate.bench.compare.CompareOptions.Fault;
 import io.quorate.bench.compare.ContenderRegistry;
 import io.quorate.bench.compare.CustomWorkloadSpec;
-import io.quorate.bench.compare.DiskProfile;
 import io.quorate.bench.compare.ParameterSweep;
-import io.quorate.bench.compare.RunResult;
-import io.quorate.bench.faults.FaultMatrix;
-import io.quorate.bench.faults.FaultMatrixProcess;
 import io.quorate.bench.report.ComparisonReport;
-import io.quorate.bench.report.Results;
 import io.quorate.bench.report.SavedResults;
 import io.quorate.cli.support.ArgumentUtils;
-import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.Subcommand;
-import io.quorate.cli.support.Terminal;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.config.DataSize;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -268,34 +258,16 @@ public final class CompareCommand extends Subcommand {
   @Option(names = "--json", description = "Print the results as JSON instead of the table.")
   private boolean json;
 
-  /** The validated inputs of a comparison. */
-  private record Plan(
-      ParameterSweep sweep, @Nullable DiskProfile disk, @Nullable SavedResults baseline) {}
-
   @Override
   public Integer call() throws InterruptedException, IOException {
-    Plan plan = ArgumentUtils.parse("", this::buildPlan);
-    List<RunResult> runs;
-    FaultMatrixProcess matrix = includesFaultMatrix() ? new FaultMatrixProcess(backends) : null;
-    try (matrix;
-        CompareProgressBar progress =
-            new CompareProgressBar(
-                err(),
-                Terminal.isInteractive(),
-                verbose,
-                plan.sweep,
-                matrix == null ? round -> {} : matrix::beforeRound)) {
-      progress.printHeader();
-      runs = plan.sweep.run(progress);
-    }
-    List<String> arguments = spec().commandLine().getParseResult().originalArgs();
-    FaultMatrix faults = matrix == null ? null : matrix.await();
-    Results results = Results.of(plan.sweep, runs, plan.disk, arguments, faults, Instant.now());
-    ComparisonReport report = ComparisonReport.of(results, plan.baseline);
+    ComparisonPlan plan = ArgumentUtils.parse("", this::plan);
+    ComparisonPlan.Outcome outcome =
+        plan.run(spec().commandLine().getParseResult().originalArgs(), err(), verbose);
+    ComparisonReport report = outcome.report();
     out().print(json ? report.json() : report.text(verbose));
     out().flush();
-    report.write(directory, runs);
-    runs.stream()
+    report.write(directory, outcome.runs());
+    outcome.runs().stream()
         .filter(result -> verbose && !result.description().settings().isEmpty())
         .map(result -> result.contender() + ": " + result.description().settings())
         .distinct()
@@ -317,19 +289,13 @@ public final class CompareCommand extends Subcommand {
                     .contains(option.longestName()));
   }
 
-  private Plan buildPlan() {
+  private ComparisonPlan plan() {
     SavedResults baseline = against == null ? null : SavedResults.read(against);
     CompareOptions base = buildOptions(baseline);
-    ParameterSweep points =
-        sweep == null ? ParameterSweep.none(base) : ParameterSweep.parse(sweep, base);
-    if (baseline != null) {
-      ComparisonReport.check(points, baseline);
-    }
-    points.points().forEach(ContenderRegistry::check);
-    DiskProfile disk = config == null ? DiskProfile.measure(dataDirectory()) : null;
-
-    createReportDirectory(directory);
-    return new Plan(points, disk, baseline);
+    return ComparisonPlan.prepare(
+        sweep == null ? ParameterSweep.none(base) : ParameterSweep.parse(sweep, base),
+        baseline,
+        includesFaultMatrix() ? backends : null);
   }
 
   private CompareOptions buildOptions(@Nullable SavedResults baseline) {
@@ -431,19 +397,5 @@ public final class CompareCommand extends Subcommand {
     return setting.startsWith("~/")
         ? Path.of(System.getProperty("user.home"), setting.substring(2))
         : Path.of(setting);
-  }
-
-  /**
-   * Creates the report directory before the benchmarks run, so that an unwritable path is detected
-   * before any results can be lost.
-   */
-  static void createReportDirectory(Path directory) {
-    try {
-      Files.createDirectories(directory);
-    } catch (IOException e) {
-      throw CommandException.usageError(
-          "cannot create directory %s: %s. Pass a writable directory to --report"
-              .formatted(directory, FileErrors.reason(e)));
-    }
   }
 }

@@ -6,6 +6,7 @@ import io.quorate.bench.compare.CompareOptions;
 import io.quorate.bench.compare.ComparisonRunner;
 import io.quorate.bench.compare.ParameterSweep;
 import io.quorate.cli.support.ProgressBar;
+import io.quorate.cli.support.Terminal;
 import io.quorate.node.config.Quantities;
 import java.io.PrintWriter;
 import java.util.HashMap;
@@ -22,7 +23,7 @@ final class CompareProgressBar implements ComparisonRunner.Progress, AutoCloseab
   private final PrintWriter err;
   private final boolean redraw;
   private final boolean verbose;
-  private final CompareOptions options;
+
   private final int totalRuns;
   private final IntConsumer beforeRound;
   private int finishedRuns;
@@ -32,21 +33,16 @@ final class CompareProgressBar implements ComparisonRunner.Progress, AutoCloseab
   private String point = "";
   private String label = "";
 
+  /** Prints the header. */
   CompareProgressBar(
-      PrintWriter err,
-      boolean terminal,
-      boolean verbose,
-      ParameterSweep sweep,
-      IntConsumer beforeRound) {
+      PrintWriter err, boolean verbose, ParameterSweep sweep, IntConsumer beforeRound) {
     this.beforeRound = beforeRound;
     this.err = err;
-    this.redraw = terminal && !verbose;
+    this.redraw = Terminal.isInteractive() && !verbose;
     this.verbose = verbose;
-    options = sweep.points().getFirst();
+    CompareOptions options = sweep.points().getFirst();
     totalRuns = sweep.runs() + (options.hasWarmUpRound() ? sweep.runs() / options.repeat() : 0);
-  }
 
-  void printHeader() {
     err.printf(
         Locale.ROOT,
         "Measuring %s: %s of %s, fault: %s%n",

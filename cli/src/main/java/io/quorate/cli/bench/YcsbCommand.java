@@ -83,7 +83,7 @@ public final class YcsbCommand extends Subcommand {
     Set<YcsbWorkload> selected = ArgumentUtils.parse("", this::checkOptions);
     YcsbRunner runner =
         ArgumentUtils.parse("", () -> new YcsbRunner(records, operations, threads, directory));
-    CompareCommand.createReportDirectory(directory);
+    ComparisonPlan.createReportDirectory(directory);
     List<Map<YcsbWorkload, YcsbResult>> results = new ArrayList<>();
     for (String backend : backends) {
       results.add(runner.run(backend, selected, err()::println));

@@ -2,20 +2,18 @@
 
 package io.quorate.cli.exercise;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.bench.FileErrors;
+import io.quorate.bench.Launcher;
+import io.quorate.cli.exercise.Grader.FailedRun;
 import io.quorate.cli.sim.SeedRange;
 import io.quorate.cli.support.CommandException;
-import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.Subcommand;
-import io.quorate.core.port.Backend;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -28,12 +26,6 @@ import picocli.CommandLine.Parameters;
     description = "Compiles an exercise and tests it in the simulator.",
     footer = {"", "Exits with status 1 if a test fails. Without --json, it stops at that test."})
 final class GradeCommand extends Subcommand {
-  private static final Duration HANDLER_TIME_MAX = Duration.ofSeconds(10);
-
-  /** Java cannot stop a looping thread, so each one slows down all later tests. */
-  private static final int ENDLESS_LOOPS_MAX = 3;
-
-  private record FailedRun(long seed, Failure failure, GradedBackend backend) {}
 
   @Parameters(
       paramLabel = "<directory|file>",
@@ -69,7 +61,7 @@ final class GradeCommand extends Subcommand {
   private boolean json;
 
   static String commandFor(Path directory) {
-    return "./quorate exercise grade " + FormatUtils.shellQuote(directory.toString());
+    return "./quorate exercise grade " + Launcher.quote(directory.toString());
   }
 
   @Override
@@ -77,7 +69,9 @@ final class GradeCommand extends Subcommand {
     List<Stage> stages = selectStages();
     try (Submission submission = Submission.compile(exercise, err())) {
       if (json) {
-        return gradeAll(stages, submission) ? 0 : 1;
+        ObjectNode report = Grader.runAll(stages, submission, seeds);
+        out().println(report);
+        return report.get("passed").asBoolean() ? 0 : 1;
       }
       if (submission == null) {
         throw CommandException.failed("the exercise does not compile. Fix the errors above");
@@ -93,18 +87,12 @@ final class GradeCommand extends Subcommand {
     if (onlyTest != null) {
       var names = Stage.ALL.stream().flatMap(stage -> stage.tests().stream()).map(Stage.Test::name);
       requireKnown("--test", onlyTest, names.toList());
-      return Stage.ALL.stream().filter(stage -> !selectTests(stage).isEmpty()).toList();
+      return Stage.only(onlyTest);
     }
     List<String> names = Stage.ALL.stream().map(Stage::name).toList();
     String last = Objects.requireNonNullElse(lastStage, names.getLast());
     requireKnown("--stage", last, names);
     return Stage.ALL.subList(0, names.indexOf(last) + 1);
-  }
-
-  private List<Stage.Test> selectTests(Stage stage) {
-    return stage.tests().stream()
-        .filter(test -> onlyTest == null || test.name().equals(onlyTest))
-        .toList();
   }
 
   private static void requireKnown(String option, String value, List<String> names) {
@@ -117,8 +105,8 @@ final class GradeCommand extends Subcommand {
   private boolean gradeUntilFailure(List<Stage> stages, Submission submission)
       throws IOException, InterruptedException {
     for (Stage stage : stages) {
-      for (Stage.Test test : selectTests(stage)) {
-        FailedRun failed = run(stage, test, submission);
+      for (Stage.Test test : stage.tests()) {
+        FailedRun failed = Grader.run(stage, test, submission, seeds);
         if (failed != null) {
           out().println(stage.name() + ": FAILED in test " + test.name());
           report(test, failed, submission);
@@ -128,49 +116,6 @@ final class GradeCommand extends Subcommand {
       out().println(Objects.requireNonNullElse(onlyTest, stage.name()) + ": passed");
     }
     return true;
-  }
-
-  private boolean gradeAll(List<Stage> stages, @Nullable Submission submission)
-      throws InterruptedException {
-    JsonReport report = new JsonReport(submission != null);
-    // A student's debugging output must not become part of the JSON.
-    PrintStream stdout = System.out;
-    System.setOut(System.err);
-    int endlessLoops = 0;
-    for (Stage stage : stages) {
-      for (Stage.Test test : selectTests(stage)) {
-        if (submission == null || endlessLoops == ENDLESS_LOOPS_MAX) {
-          report.addSkipped(stage, test);
-          continue;
-        }
-        FailedRun failed = run(stage, test, submission);
-        if (failed == null) {
-          report.addPassed(stage, test);
-        } else {
-          report.addFailed(stage, test, failed.seed(), failed.failure());
-          endlessLoops += failed.failure().property() == Property.TERMINATION ? 1 : 0;
-        }
-      }
-    }
-    if (endlessLoops == 0) {
-      System.setOut(stdout);
-    }
-    out().println(report);
-    return report.passed();
-  }
-
-  private @Nullable FailedRun run(Stage stage, Stage.Test test, Submission submission)
-      throws InterruptedException {
-    Backend backend = submission.backend(stage.electionsOnly());
-    for (long i = 0; i < seeds.count(); i++) {
-      long seed = seeds.first() + i;
-      GradedBackend graded = new GradedBackend(backend);
-      Optional<Failure> failure = Watchdog.run(test.runner(), graded, seed, HANDLER_TIME_MAX);
-      if (failure.isPresent()) {
-        return new FailedRun(seed, failure.get(), graded);
-      }
-    }
-    return null;
   }
 
   private void report(Stage.Test test, FailedRun run, Submission submission) throws IOException {

@@ -50,4 +50,14 @@ record Stage(String name, boolean electionsOnly, List<Test> tests) {
   static Directed directed(String name, int nodes, String description) {
     return new Directed(name, nodes, description);
   }
+
+  /** Returns the stages that have the named test, with only that test. */
+  static List<Stage> only(String test) {
+    return ALL.stream()
+        .flatMap(stage ->
+            stage.tests.stream()
+                .filter(each -> each.name.equals(test))
+                .map(each -> new Stage(stage.name, stage.electionsOnly, List.of(each))))
+        .toList();
+  }
 }

@@ -4,11 +4,11 @@ package io.quorate.cli.recovery;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.NodeId;
+import io.quorate.bench.Launcher;
 import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.ConfigFileOptions;
 import io.quorate.cli.support.ConfirmationPrompt;
-import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.core.group.Member;
@@ -190,7 +190,7 @@ public final class RecoverCommand extends Subcommand {
                 + serveCommandLine(self)
                 + (member == null || effective.members().containsKey(self)
                     ? ""
-                    : " --join " + FormatUtils.shellQuote(member.address()))
+                    : " --join " + Launcher.quote(member.address()))
                 + "\n"
                 + "  2. Start each new member with 'quorate serve --join' and an empty data"
                 + " directory. The data directories of former members cannot be reused.\n"
@@ -213,8 +213,8 @@ public final class RecoverCommand extends Subcommand {
         new StringBuilder("quorate serve --config " + config.file() + " --node " + replica);
     config
         .overrides()
-        .forEach((key, value) ->
-            command.append(" --set ").append(FormatUtils.shellQuote(key + "=" + value)));
+        .forEach(
+            (key, value) -> command.append(" --set ").append(Launcher.quote(key + "=" + value)));
     return command.toString();
   }
 

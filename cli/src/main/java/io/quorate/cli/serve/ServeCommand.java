@@ -3,40 +3,24 @@
 package io.quorate.cli.serve;
 
 import io.quorate.api.NodeId;
-import io.quorate.api.Role;
-import io.quorate.api.statemachine.StateMachine;
 import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
-import io.quorate.cli.support.ErrorHandler;
-import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.StandardStream;
 import io.quorate.cli.support.Subcommand;
-import io.quorate.core.port.ReplicaReport;
-import io.quorate.core.protocol.ReplicaStatus;
-import io.quorate.core.protocol.StopReason;
-import io.quorate.core.runtime.ProcessResources;
-import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.server.GrpcServer;
 import io.quorate.node.ListenCheck;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateHost;
-import io.quorate.node.QuorateNode;
 import io.quorate.node.ServeSettings;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
-import io.quorate.node.plugin.StartException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -58,10 +42,6 @@ import picocli.CommandLine.Option;
           + " configuration, port or data directory is unusable."
     })
 public final class ServeCommand extends Subcommand {
-  private static final long STARTUP_POLL_MILLIS = 10;
-  private static final long WATCH_MILLIS = 50;
-  private static final long LOG_LEVEL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-  static final long SLOW_START_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   @Option(
       names = "--config",
@@ -137,7 +117,8 @@ public final class ServeCommand extends Subcommand {
     }
     try (MonitoringServer monitoring =
         effective.serve().http().map(MonitoringServer::open).orElse(null)) {
-      return run(effective, log, monitoring, out());
+      return new ReplicaServer(effective, out(), err())
+          .run(() -> machine.factory().get(), log, monitoring);
     }
   }
 
@@ -179,47 +160,6 @@ public final class ServeCommand extends Subcommand {
     }
   }
 
-  private int run(
-      QuorateConfig effective,
-      LogLevelReloader log,
-      @Nullable MonitoringServer monitoring,
-      PrintWriter out)
-      throws InterruptedException {
-    CountDownLatch stopping = new CountDownLatch(1);
-    AtomicBoolean failed = new AtomicBoolean();
-    AtomicReference<@Nullable QuorateNode> started = new AtomicReference<>();
-    Thread hook =
-        new Thread(() -> stop(effective.node(), started.get(), stopping, failed), "quorate-stop");
-    Runtime.getRuntime().addShutdownHook(hook);
-    QuorateNode replica;
-    try {
-      StateMachine service = machine.factory().get();
-      replica = QuorateNode.start(effective, service);
-      started.set(replica);
-    } catch (StartException e) {
-      // A service manager restarts the replica after status 1, but not after status 2.
-      throw e.isRetryable() ? CommandException.failed(String.valueOf(e.getMessage())) : e;
-    } finally {
-      failed.set(started.get() == null);
-    }
-    if (monitoring != null) {
-      monitoring.attach(replica, () -> stopping.getCount() == 0);
-    }
-    String fault = monitor(replica, log, stopping, out);
-    if (replica.belonging() == QuorateNode.Belonging.REMOVED) {
-      out.println(removedLine(replica));
-      failed.set(true); // Suppress the shutdown hook's message.
-      replica.close();
-      return 0;
-    }
-    if (fault != null) {
-      failed.set(true);
-      throw CommandException.failed(effective.node() + " halted: " + fault);
-    }
-    hook.join();
-    return 0;
-  }
-
   /** Loads the configuration of an existing member, and suggests --join if the node is unknown. */
   private QuorateConfig loadMember(Path file, NodeId self) {
     try {
@@ -246,157 +186,5 @@ public final class ServeCommand extends Subcommand {
     } catch (IllegalArgumentException e) {
       throw CommandException.usageError("--join: " + e.getMessage());
     }
-  }
-
-  /**
-   * Monitors the replica and prints a line when it is ready. Returns the reason if it halts or is
-   * removed, or null on shutdown.
-   */
-  private @Nullable String monitor(
-      QuorateNode replica, LogLevelReloader log, CountDownLatch stopping, PrintWriter out)
-      throws InterruptedException {
-    long started = System.nanoTime();
-    long logLevelRead = started;
-    boolean ready = false;
-    boolean warned = false;
-    do {
-      if (System.nanoTime() - logLevelRead >= LOG_LEVEL_NANOS) {
-        logLevelRead = System.nanoTime();
-        log.reloadIfChanged();
-      }
-      // Keep polling after startup, so that the readiness check detects a lost leader.
-      boolean caughtUp = replica.isReady();
-      ReplicaReport report = replica.status();
-      ReplicaStatus status = report.protocol();
-      // An empty directory has nothing that an operator could inspect or readmit.
-      boolean isEmptyAndExcluded =
-          report.stopReason().equals(Optional.of(StopReason.DATA_LOST))
-              && !report.identity().isKnown();
-      if (status.role() == Role.HALTED
-          || isEmptyAndExcluded
-          || replica.belonging() == QuorateNode.Belonging.REMOVED) {
-        return status.roleReason() + stopReasonSuffix(report);
-      }
-      if (!ready && caughtUp && report.isServed()) {
-        ready = true;
-        out.println(readyLine(replica, report));
-      } else if (!ready && !warned && System.nanoTime() - started > SLOW_START_NANOS) {
-        warned = true;
-        err().println(notReadyMessage(report, replica));
-      }
-    } while (!stopping.await(ready ? WATCH_MILLIS : STARTUP_POLL_MILLIS, TimeUnit.MILLISECONDS));
-    return null;
-  }
-
-  static String stopReasonSuffix(ReplicaReport report) {
-    return report.stopReason().map(reason -> " (stop reason: " + reason.label() + ")").orElse("");
-  }
-
-  static String notReadyMessage(ReplicaReport report, QuorateNode replica) {
-    ReplicaStatus status = report.protocol();
-    QuorateConfig config = replica.config();
-    if (!report.identity().isKnown() && report.health().startsWith("waiting")) {
-      return status.self() + " is " + report.health();
-    }
-    if (replica.belonging() == QuorateNode.Belonging.WAITS) {
-      return status.self()
-          + " is waiting to become a member of group "
-          + config.group()
-          + ". Run 'quorate admin add "
-          + status.self()
-          + "="
-          + replica.address()
-          + "' or 'quorate admin replace'";
-    }
-    if (report.suspension().isPresent()) {
-      return status.self() + " is suspended: " + report.suspension().get();
-    }
-    if (status.phase().equals(ReplicaStatus.SWITCHING)) {
-      return status.self() + " is " + status.roleReason();
-    }
-    if (status.leader() != null && status.role() != Role.RECOVERING) {
-      return status.self()
-          + (report.hasLocalNetworkFault()
-              ? " is not ready: " + report.health()
-              : " is still catching up");
-    }
-    if (replica.backend().equals("s3")) { // An S3 replica does not depend on its peers.
-      return status.self() + " is waiting for its object store: " + status.roleReason();
-    }
-    if (status.role() == Role.RECOVERING) {
-      return status.self()
-          + " is excluded from the quorum until it is repaired: "
-          + status.roleReason()
-          + (config.members().size() == 1
-              ? "; there is no other replica to repair it from. Run 'quorate admin inspect' for"
-                  + " details"
-              : "");
-    }
-    return status.self()
-        + " has no leader yet and is waiting for a majority: "
-        + status.roleReason();
-  }
-
-  /**
-   * Returns the label for the replica's address. If {@code listen} is set, the advertised address
-   * may differ from the bound address.
-   */
-  static String addressLabel(QuorateConfig config) {
-    boolean hasListenAddress =
-        config.effective().lines().anyMatch(line -> line.strip().startsWith("listen = "));
-    return hasListenAddress ? "advertised as" : "listening at";
-  }
-
-  static String removedLine(QuorateNode replica) {
-    QuorateConfig config = replica.config();
-    if (replica.failure().orElse(null) == StopReason.DESTROYED) {
-      return "group %s was destroyed, and %s has deleted its files"
-          .formatted(config.group(), config.node());
-    }
-    return "%s is no longer a member of group %s; the directory %s is no longer needed"
-        .formatted(config.node(), config.group(), config.dataDirectory());
-  }
-
-  static String readyLine(QuorateNode replica, ReplicaReport report) {
-    QuorateConfig config = replica.config();
-    ReplicaStatus status = report.protocol();
-    return String.format(
-        Locale.ROOT,
-        "%s is ready: %s in epoch %d, leader %s, group %s (%s), %s %s, data in %s",
-        config.node(),
-        FormatUtils.formatRole(status.role()),
-        status.epoch(),
-        status.leader(),
-        config.group(),
-        report.backend(),
-        addressLabel(config),
-        replica.address(),
-        config.dataDirectory());
-  }
-
-  /**
-   * The shutdown hook. Drains the replica, then exits with status 0 instead of the signal's status.
-   */
-  private void stop(
-      NodeId self, @Nullable QuorateNode replica, CountDownLatch stopping, AtomicBoolean failed) {
-    stopping.countDown();
-    try {
-      if (replica != null) { // If the replica is still starting, exit without draining it.
-        replica.close();
-      }
-    } catch (RuntimeException e) {
-      err().println("quorate: " + self + ": " + ErrorHandler.describe(e));
-      NonBlockingOutputStream.drain();
-      Runtime.getRuntime().halt(1);
-    }
-    if (!failed.get()) {
-      out().println(self + " has stopped");
-      NonBlockingOutputStream.drain();
-      Runtime.getRuntime().halt(0);
-    }
-    if (replica != null) {
-      EventLoops.of(ProcessResources.SHARED).shutDown();
-    }
-    NonBlockingOutputStream.drain();
   }
 }

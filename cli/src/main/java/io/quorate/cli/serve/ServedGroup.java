@@ -115,7 +115,7 @@ final class ServedGroup {
     }
     QuorateNode.Belonging belonging = running.belonging();
     if (belonging == QuorateNode.Belonging.REMOVED) {
-      return () -> stop(State.REMOVED, ServeCommand.removedLine(running));
+      return () -> stop(State.REMOVED, ReplicaMessages.removedLine(running));
     }
     if (halt.isDone()) {
       return () -> stopHalted(running);
@@ -126,10 +126,10 @@ final class ServedGroup {
       state = belonging == QuorateNode.Belonging.WAITS ? State.JOINING : State.CATCHING_UP;
       if (running.isReady()) {
         state = State.READY;
-        context.out().println(ServeCommand.readyLine(running, running.status()));
-      } else if (!warned && ageNanos > ServeCommand.SLOW_START_NANOS) {
+        context.out().println(ReplicaMessages.readyLine(running, running.status()));
+      } else if (!warned && ageNanos > ReplicaMessages.SLOW_START_NANOS) {
         warned = true;
-        report(ServeCommand.notReadyMessage(running.status(), running));
+        report(ReplicaMessages.notReadyMessage(running.status(), running));
       }
     }
     return null;
@@ -170,7 +170,7 @@ final class ServedGroup {
   }
 
   private void stopHalted(QuorateNode halted) {
-    String reason = "halted: " + halt.join() + ServeCommand.stopReasonSuffix(halted.status());
+    String reason = "halted: " + halt.join() + ReplicaMessages.stopReasonSuffix(halted.status());
     node = null;
     modifiedMillis = file.toFile().lastModified();
     context.host().stopAsFailed(halted.config().group(), reason);

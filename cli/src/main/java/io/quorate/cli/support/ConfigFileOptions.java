@@ -4,18 +4,13 @@ package io.quorate.cli.support;
 
 import io.quorate.api.NodeId;
 import io.quorate.node.QuorateConfig;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Options that load the configuration of a group that need not be running. */
-public final class ConfigFileOptions {
-  @Spec(Spec.Target.MIXEE)
-  private CommandSpec spec;
+public final class ConfigFileOptions extends CommandPart {
 
   @Option(
       names = "--config",
@@ -41,8 +36,7 @@ public final class ConfigFileOptions {
   /** Loads the configuration of a replica, and prints its warnings. */
   public QuorateConfig load(NodeId node) {
     QuorateConfig config = QuorateConfig.load(file, node, overrides);
-    PrintWriter err = new EscapingWriter(spec.commandLine().getErr());
-    config.warnings().forEach(warning -> ErrorHandler.warn(err, warning));
+    config.warnings().forEach(this::warn);
     return config;
   }
 }

@@ -108,10 +108,6 @@ public final class ErrorHandler implements IExecutionExceptionHandler {
     return cause;
   }
 
-  static void warn(PrintWriter err, String message) {
-    err.println("quorate: warning: " + FormatUtils.escapeMessage(message));
-  }
-
   /** Reports invalid options, with suggestions and a pointer to the help. */
   static int handleUsageError(ParameterException failure, String[] args) {
     CommandLine command = failure.getCommandLine();

@@ -100,11 +100,6 @@ public final class FormatUtils {
     return String.format(Locale.ROOT, "%,d", count);
   }
 
-  /** Quotes a command-line argument for a POSIX shell, if it needs quotes. */
-  public static String shellQuote(String text) {
-    return text.matches("[\\w./:=,@%+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
-  }
-
   /**
    * Wraps text at spaces and indents the continuation lines. A word that exceeds the width, such as
    * a long path, stays intact.

@@ -12,7 +12,6 @@ import io.quorate.node.QuorateConfig;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.StartException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,19 +25,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Options for connecting to a running group. */
-public final class GroupConnectionOptions {
+public final class GroupConnectionOptions extends CommandPart {
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(1);
 
   private static final Duration STATUS_TIMEOUT_MIN = Duration.ofSeconds(2);
   private static final int OUTSTANDING_MAX = 1024;
-
-  @Spec(Spec.Target.MIXEE)
-  private CommandSpec spec;
 
   @ArgGroup(multiplicity = "1")
   private @Nullable ConnectionTarget target;
@@ -102,9 +96,8 @@ public final class GroupConnectionOptions {
             .withWindow(OUTSTANDING_MAX);
     ConnectionTarget given = Objects.requireNonNull(target);
     if (given.config != null) {
-      PrintWriter err = new EscapingWriter(spec.commandLine().getErr());
-      GroupConfig file =
-          GroupConfig.load(given.config, overrides(), warning -> ErrorHandler.warn(err, warning));
+
+      GroupConfig file = GroupConfig.load(given.config, overrides(), this::warn);
       QuorateClient client = QuorateClient.connect(file, options);
       try {
         client.requireGroup();
@@ -113,7 +106,7 @@ public final class GroupConnectionOptions {
         throw e;
       }
 
-      client.notices().forEach(notice -> err.println("quorate: " + notice));
+      client.notices().forEach(notice -> err().println("quorate: " + notice));
       return client;
     }
     return QuorateClient.connect(endpoints(given), overrides(), options);
@@ -193,7 +186,8 @@ public final class GroupConnectionOptions {
   public List<String> arguments() {
     return Stream.of("--config", "--connect", "--token-file", "--group", "--group-id")
         .flatMap(name ->
-            spec.findOption(name).originalStringValues().stream().map(value -> name + "=" + value))
+            spec().findOption(name).originalStringValues().stream()
+                .map(value -> name + "=" + value))
         .toList();
   }
 

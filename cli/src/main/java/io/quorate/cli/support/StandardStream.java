@@ -19,7 +19,7 @@ import picocli.CommandLine;
  * bytes could be control codes.
  */
 public final class StandardStream extends PrintWriter {
-  /** What a stream is connected to. */
+  /** The kind of file that a stream writes to. */
   public enum Destination {
     TERMINAL,
     PIPE,

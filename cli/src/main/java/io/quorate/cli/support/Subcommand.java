@@ -12,32 +12,16 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /**
  * A command with {@code --help} and {@code --version}, whose {@link #call} returns the exit status.
- * The writers are flushed by {@code println} and {@code printf}, but not by {@code print}.
  */
 @Command(mixinStandardHelpOptions = true, versionProvider = Subcommand.Version.class)
-public abstract class Subcommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
-
-  protected final CommandSpec spec() {
-    return spec;
-  }
-
-  protected final PrintWriter out() {
-    return new EscapingWriter(spec.commandLine().getOut());
-  }
-
-  protected final PrintWriter err() {
-    return new EscapingWriter(spec.commandLine().getErr());
-  }
+public abstract class Subcommand extends CommandPart implements Callable<Integer> {
 
   /** Prints a stored value and a line break. The value is escaped only on a terminal. */
   protected final void printValue(String value) {
-    PrintWriter raw = spec.commandLine().getOut();
+    PrintWriter raw = spec().commandLine().getOut();
     (StandardStream.destinationOf(raw) == Destination.TERMINAL ? out() : raw).println(value);
   }
 
@@ -49,26 +33,6 @@ public abstract class Subcommand implements Callable<Integer> {
     if (out().checkError()) {
       throw CommandException.outputLost();
     }
-  }
-
-  /** Returns true if an option is on the command line. */
-  protected final boolean isGiven(String option) {
-    return spec.commandLine().getParseResult().hasMatchedOption(option);
-  }
-
-  /** Fails with a usage error if an option is given together with one of the others. */
-  protected final void rejectCombination(String option, String... others) {
-    for (String other : others) {
-      if (isGiven(option) && isGiven(other)) {
-        throw CommandException.usageError(
-            other + " cannot be combined with " + option + ". Remove one of them");
-      }
-    }
-  }
-
-  /** Prints a warning to standard error. */
-  protected final void warn(String message) {
-    ErrorHandler.warn(err(), message);
   }
 
   /**

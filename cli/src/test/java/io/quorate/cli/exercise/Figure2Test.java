@@ -60,15 +60,9 @@ final class Figure2Test {
   /** Runs a test that must fail. */
   static Failure run(Submission submission, String name, long seed, Duration limit)
       throws InterruptedException {
-    for (Stage stage : Stage.ALL) {
-      for (Stage.Test test : stage.tests()) {
-        if (test.name().equals(name)) {
-          GradedBackend backend = new GradedBackend(submission.backend(stage.electionsOnly()));
-          return Watchdog.run(test.runner(), backend, seed, limit)
-              .orElseThrow(() -> new AssertionError(name + " passed with seed " + seed));
-        }
-      }
-    }
-    throw new AssertionError("unknown test " + name);
+    Stage stage = assertThat(Stage.only(name)).as(name).singleElement().actual();
+    GradedBackend backend = new GradedBackend(submission.backend(stage.electionsOnly()));
+    return Watchdog.run(stage.tests().getFirst().runner(), backend, seed, limit)
+        .orElseThrow(() -> new AssertionError(name + " passed with seed " + seed));
   }
 }

@@ -16,6 +16,6 @@ final class StartupMessageTest {
     String base = "quorate { group = g, backend = raft, members.n1 = \"127.0.0.1:1\" }\n";
     QuorateConfig config = QuorateConfig.parse(base + setting, NodeId.of("n1"));
 
-    assertThat(ServeCommand.addressLabel(config)).isEqualTo(label);
+    assertThat(ReplicaMessages.addressLabel(config)).isEqualTo(label);
   }
 }
