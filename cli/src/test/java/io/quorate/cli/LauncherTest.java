@@ -5,6 +5,7 @@ package io.quorate.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorate.sim.local.TestProcess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,11 +14,9 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,8 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("full")
 @Tag("essential")
 final class LauncherTest {
-  /** The time limit for one run of the launcher. */
-  private static final int TIMEOUT_SECONDS = 60;
 
   private static final Instant BUILT = Instant.parse("2026-01-01T00:00:00Z");
 
@@ -96,7 +93,7 @@ final class LauncherTest {
     writeExecutable(jdk.resolve("bin/javac"), "#!/bin/sh\n");
     Files.writeString(
         jdk.resolve("release"),
-        "IMPLEMENTOR=\"somebody\"\nJAVA_VERSION=\"%s\"\n".formatted(version));
+        "IMPLEMENTOR=\"Example\"\nJAVA_VERSION=\"%s\"\n".formatted(version));
     return jdk;
   }
 
@@ -143,28 +140,14 @@ final class LauncherTest {
 
   private LauncherResult run(Path directory, String script, String... arguments)
       throws IOException {
-    List<String> command = new ArrayList<>(List.of(script));
-    command.addAll(List.of(arguments));
-    Path out = tempDir.resolve("out");
-    Path err = tempDir.resolve("err");
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .directory(directory.toFile())
-            .redirectInput(new File("/dev/null"))
-            .redirectOutput(out.toFile())
-            .redirectError(err.toFile());
-    builder.environment().keySet().removeIf(name -> name.matches("J.*_(HOME|OPTIONS)|QUORATE.*"));
-    builder.environment().putAll(environment);
-    Process process = builder.start();
-    try {
-      assertThat(process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } finally {
-      process.destroyForcibly();
+    var builder = TestProcess.command(script).arguments(arguments).directory(directory);
+    builder.unset("J.*_(HOME|OPTIONS)|QUORATE.*");
+    environment.forEach(builder::set);
+    try (TestProcess process = builder.start()) {
+      process.input("");
+      return new LauncherResult(
+          process.awaitExit(), process.out().lines().toList(), process.err().lines().toList());
     }
-    return new LauncherResult(
-        process.exitValue(), Files.readAllLines(out), Files.readAllLines(err));
   }
 
   @Test

@@ -2,6 +2,7 @@
 
 package io.quorate.cli.bench;
 
+import static io.quorate.cli.CommandResult.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -39,6 +40,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import org.assertj.core.api.AbstractStringAssert;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -54,7 +56,6 @@ public final class CompareCommandTest {
       "--backends raft --machine " + KvStateMachine.class.getName();
 
   @TempDir private Path directory;
-  private String output = "";
 
   /** Generates commands for the key-value store. */
   public static final class Puts implements Function<RandomGenerator, byte[]> {
@@ -118,20 +119,16 @@ public final class CompareCommandTest {
     }
   }
 
-  private int run(String line, Object... more) {
-    CommandResult result = CommandResult.run(line, more);
-    output = result.out() + result.err();
-    return result.code();
-  }
-
-  private void compare(int expectedStatus, String options, Object... more) {
-    int status =
+  /** Runs a short comparison, and returns assertions on both of its output streams. */
+  private AbstractStringAssert<?> compare(int status, String options, Object... more) {
+    CommandResult result =
         run(
             "compare --warmup 0s --duration 300ms --clients 4 " + options,
             more,
             "--report",
             directory);
-    assertThat(status).as(output).isEqualTo(expectedStatus);
+    result.assertExits(status);
+    return assertThat(result.out() + result.err());
   }
 
   private JsonNode results() throws IOException {
@@ -143,9 +140,7 @@ public final class CompareCommandTest {
   void measuresDataDirectoryAndLeavesItUnchanged(String callers) throws IOException {
     Path data = Files.createDirectory(directory.resolve("my \"disk\""));
     Files.createFile(data.resolve("keep"));
-    compare(0, "--backends raft --fault none --rtt zones --callers " + callers, "--data-dir", data);
-
-    assertThat(output)
+    compare(0, "--backends raft --fault none --rtt zones --callers " + callers, "--data-dir", data)
         .contains("Disk: " + data + " (" + Files.getFileStore(data).type(), "2 ms round trip");
     assertThat(results().at("/options/callers").asText()).isEqualTo(callers);
     assertThat(data.toFile().list()).containsExactly("keep");
@@ -155,14 +150,12 @@ public final class CompareCommandTest {
   @ValueSource(strings = {"local", "process"})
   void runsCustomStateMachine(String layout) throws IOException {
     compare(
-        0,
-        KV_MACHINE + " --verbose --reads 20% --layout " + layout,
-        "--commands",
-        Puts.class.getName(),
-        "--queries",
-        Gets.class.getName());
-
-    assertThat(output)
+            0,
+            KV_MACHINE + " --verbose --reads 20% --layout " + layout,
+            "--commands",
+            Puts.class.getName(),
+            "--queries",
+            Gets.class.getName())
         .contains("checked the order of writes")
         .containsPattern("duplicates +not checked");
     assertThat(results().at("/options/payloadBytes").asInt()).isBetween(500, 550);
@@ -176,15 +169,14 @@ public final class CompareCommandTest {
         "--backends raft --fault none --callers %s --machine %s --commands %s"
             .formatted(callers, Shop.class.getName(), Puts.class.getName());
 
-    compare(0, shop);
-    assertThat(output).contains("rejected nearly all calls");
+    compare(0, shop).contains("rejected nearly all calls");
     assertThat(results().at("/runs/0/figures/indeterminate").intValue()).isZero();
 
-    compare(0, shop, "--setup", Opening.class.getName());
-    assertThat(output).containsPattern("rejected by the state machine +0\n");
+    compare(0, shop, "--setup", Opening.class.getName())
+        .containsPattern("rejected by the state machine +0\n");
 
-    compare(2, shop, "--setup", Puts.class.getName());
-    assertThat(output).contains("does not implement java.lang.Iterable");
+    compare(2, shop, "--setup", Puts.class.getName())
+        .contains("does not implement java.lang.Iterable");
   }
 
   @ParameterizedTest
@@ -194,60 +186,58 @@ public final class CompareCommandTest {
     ClassPathJar.write(lib.resolve("quorate-node.jar"));
 
     compare(
-        0,
-        "--backends raft,raft --replicas 1 --fault none --layout " + layout,
-        "--build",
-        lib.getParent());
-
-    assertThat(output)
+            0,
+            "--backends raft,raft --replicas 1 --fault none --layout " + layout,
+            "--build",
+            lib.getParent())
         .containsPattern("raft +raft@2 +raft@other\n")
         .containsPattern("history check( +passed){3}");
   }
 
   @Test
   void overloadOffersLoadWithoutWaitingForResponses() throws IOException {
-    assertThat(
-            run(
-                "compare --backends raft --replicas 1 --warmup 1s --duration 1s --clients 4"
-                    + " --apply-time 10ms --overload 4 --burst 500ms --report",
-                directory))
-        .as(output)
-        .isZero();
+    run(
+            "compare --backends raft --replicas 1 --warmup 1s --duration 1s --clients 4"
+                + " --apply-time 10ms --overload 4 --burst 500ms --report",
+            directory)
+        .assertSucceeds();
 
     JsonNode burst = results().at("/runs/0/bursts/1");
     assertThat(burst.get("multiple").asInt()).isEqualTo(4);
     assertThat(burst.get("offered").asDouble()).isPositive().isLessThan(4.5);
     assertThat(burst.get("successful").asDouble()).isBetween(0.0, burst.get("offered").asDouble());
     assertThat(results().at("/runs/0/figures/perSecond").asDouble()).isLessThan(120);
-    assertThat(run("report", directory, "--output", directory.resolve("again.html"))).isZero();
-    assertThat(output).containsPattern("offered +successful +refused");
+    run("report", directory, "--output", directory.resolve("again.html"))
+        .assertSucceeds()
+        .containsPattern("offered +successful +refused");
   }
 
   @Test
   void faultMatrixIsSavedAndItsCommandReplaysTheWorstSeed() throws IOException {
-    compare(0, "--backends raft --fault none --fault-matrix");
-
-    assertThat(output).contains("Simulated time without a commit");
+    compare(0, "--backends raft --fault none --fault-matrix")
+        .contains("Simulated time without a commit");
     JsonNode cell = results().at("/faultMatrix/rows/2/cells/0");
     String replay = cell.get("replay").asText();
     Path page = directory.resolve("again.html");
-    assertThat(run("report", directory, "--output", page)).isZero();
+    run("report", directory, "--output", page).assertSucceeds();
     assertThat(Files.readString(page)).contains("<code>" + replay + "</code>");
     Path trace = directory.resolve("trace.txt");
-    assertThat(run(replay.replace("./quorate ", "").replace(" trace.txt", ""), trace)).isZero();
-    assertThat(output.replace(",", "")).contains("(" + cell.get("worstMillis") + ")");
+    String replayed =
+        run(replay.replace("./quorate ", "").replace(" trace.txt", ""), trace)
+            .assertSucceeds()
+            .actual();
+    assertThat(replayed.replace(",", "")).contains("(" + cell.get("worstMillis") + ")");
     assertThat(Files.readString(trace)).contains("pause leader");
-    assertThat(run("faults --trace", trace)).isEqualTo(2);
-    assertThat(run("faults --fault flood")).isEqualTo(2);
+    run("faults --trace", trace).assertFails(2);
+    run("faults --fault flood").assertFails(2);
   }
 
   @Test
   void dataDirSettingGivesEachRoundAnEmptyDirectory() {
     Path data = directory.resolve("disk");
 
-    compare(0, "--backends raft --replicas 1 --fault none --repeat 2 --set", "data-dir=" + data);
-
-    assertThat(output).contains("Disk: " + data);
+    compare(0, "--backends raft --replicas 1 --fault none --repeat 2 --set", "data-dir=" + data)
+        .contains("Disk: " + data);
     assertThat(data).isEmptyDirectory();
   }
 
@@ -255,8 +245,8 @@ public final class CompareCommandTest {
   void invalidReportDirectoryFailsBeforeAnyRun() throws IOException {
     Path file = Files.createFile(directory.resolve("file"));
 
-    assertThat(run("compare --backends raft --report", file)).isEqualTo(2);
-    assertThat(output)
+    run("compare --backends raft --report", file)
+        .assertFails(2)
         .contains("cannot create directory " + file + ": File exists")
         .doesNotContain("Measuring");
   }
@@ -264,13 +254,13 @@ public final class CompareCommandTest {
   @Test
   void reportsExceptionOfGenerator() {
     compare(
-        1,
-        KV_MACHINE + " --reads 100%",
-        "--commands",
-        Puts.class.getName(),
-        "--queries",
-        FailingGenerator.class.getName());
-    assertThat(output).contains("--queries: ", "out of test data");
+            1,
+            KV_MACHINE + " --reads 100%",
+            "--commands",
+            Puts.class.getName(),
+            "--queries",
+            FailingGenerator.class.getName())
+        .contains("--queries: ", "out of test data");
   }
 
   @Test
@@ -292,8 +282,9 @@ public final class CompareCommandTest {
       assertThat(results().at("/table/0/everySetting/quorate.s3.max-puts-per-second").asInt())
           .isEqualTo(20);
 
-      compare(1, "--set s3.credentials=none --s3-bucket missing --s3 " + server.uri());
-      assertThat(output).contains("cannot use bucket missing").doesNotContain("Measuring");
+      compare(1, "--set s3.credentials=none --s3-bucket missing --s3 " + server.uri())
+          .contains("cannot use bucket missing")
+          .doesNotContain("Measuring");
     }
   }
 
@@ -302,8 +293,7 @@ public final class CompareCommandTest {
     try (Socket reserved = new Socket()) {
       reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       String url = "http://127.0.0.1:" + reserved.getLocalPort();
-      compare(1, "--set s3.credentials=none --s3 " + url);
-      assertThat(output)
+      compare(1, "--set s3.credentials=none --s3 " + url)
           .contains("cannot use bucket compare at " + url)
           .containsOnlyOnce("compare at " + url)
           .doesNotContain("Measuring");
@@ -321,18 +311,17 @@ public final class CompareCommandTest {
             QuorateNode.start(QuorateConfig.load(config, NodeId.of("n1")), new KvStateMachine());
         KvClient store = KvClient.open(node.log()).join()) {
       store.put("keep", "me").join();
-      compare(0, "--reads 20% --repeat 2 --config", config);
+      compare(0, "--reads 20% --repeat 2 --config", config).doesNotContain("Disk:", "dollars");
 
       assertThat(store.scan("", "", 10, ReadConsistency.LINEARIZABLE).join().items())
           .extracting(KvResult.Item::key)
           .containsExactly("keep");
       assertThat(results().at("/runs/0/fault").asText()).isEqualTo("none");
       assertThat(results().at("/runs/0/history/checked").asLong()).isPositive();
-      assertThat(output).doesNotContain("Disk:", "dollars");
+
       compare(2, "--fault kill-leader --config", config);
     }
-    compare(1, "--config", config);
-    assertThat(output).contains("cannot query group shop");
+    compare(1, "--config", config).contains("cannot query group shop");
   }
 
   @Test
@@ -341,12 +330,10 @@ public final class CompareCommandTest {
     try (QuorateNode node =
         QuorateNode.start(QuorateConfig.load(config, NodeId.of("n1")), new KvStateMachine())) {
       node.log().openSession().join().close();
-      assertThat(run("admin switch-backend --to vsr --yes --timeout 60s --config", config))
-          .as(output)
-          .isZero();
+      run("admin switch-backend --to vsr --yes --timeout 60s --config", config).assertSucceeds();
 
-      compare(1, "--config", config);
-      assertThat(output).contains("group shop uses vsr, but the configuration file specifies raft");
+      compare(1, "--config", config)
+          .contains("group shop uses vsr, but the configuration file specifies raft");
     }
   }
 
@@ -355,8 +342,7 @@ public final class CompareCommandTest {
     Path config = writeConfig();
     try (QuorateNode node =
         QuorateNode.start(QuorateConfig.load(config, NodeId.of("n1")), new CommandCounter())) {
-      compare(1, "--config", config);
-      assertThat(output).contains("runs the default key-value store");
+      compare(1, "--config", config).contains("runs the default key-value store");
       assertThat(node.log().read(new byte[0], ReadConsistency.LINEARIZABLE).join())
           .asString(StandardCharsets.UTF_8)
           .isEqualTo("0");
@@ -369,28 +355,25 @@ public final class CompareCommandTest {
         Path.of(System.getProperty("quorate.root"), "testing/integration/released/b337d15d9");
     Path html = directory.resolve("saved.html");
 
-    assertThat(run("report --output", html, saved)).as(output).isZero();
-    assertThat(output).containsPattern("history check +passed");
-    assertThat(run("report --output", html, saved, saved.resolve("results.json"))).isZero();
+    run("report --output", html, saved).assertSucceeds().containsPattern("history check +passed");
+    run("report --output", html, saved, saved.resolve("results.json")).assertSucceeds();
     assertThat(html).content(StandardCharsets.UTF_8).contains("No contender regressed.");
     // The warm-up, duration and S3 latency are taken from the baseline. Accept exit status 1,
     // because this run may be slower than the baseline.
-    assertThat(
-            run(
-                "compare --backends raft --replicas 1 --fault none --clients 4 --against",
-                saved,
-                "--report",
-                directory))
-        .as(output)
-        .isIn(0, 1);
-    assertThat(output).contains("regressed");
+    CommandResult rerun =
+        run(
+            "compare --backends raft --replicas 1 --fault none --clients 4 --against",
+            saved,
+            "--report",
+            directory);
+    assertThat(rerun.code()).as("%s", rerun).isIn(0, 1);
+    assertThat(rerun.out()).contains("regressed");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "[]", "{\"format\": 2}", "{\"format\": 2, \"table\": [{}]}"})
   void rejectsInvalidResults(String content) throws IOException {
     Path file = Files.writeString(directory.resolve("bad.json"), content);
-    assertThat(run("report", file)).isEqualTo(2);
-    assertThat(output).contains(file.toString()).doesNotContain("Exception");
+    run("report", file).assertFails(2).contains(file.toString()).doesNotContain("Exception");
   }
 }

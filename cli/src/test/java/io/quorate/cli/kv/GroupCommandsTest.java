@@ -114,14 +114,14 @@ class GroupCommandsTest {
   @ParameterizedTest
   @ValueSource(strings = {"linearizable", "bounded:60000", "local"})
   void servesAllConsistencyLevels(String consistency) {
-    CommandResult run = run("kv get nobody --consistency", consistency);
+    CommandResult run = run("kv get absent --consistency", consistency);
 
-    assertThat(run.err()).isEqualTo("quorate: key not found: nobody\n");
+    assertThat(run.err()).isEqualTo("quorate: key not found: absent\n");
   }
 
   @Test
   void leaseReadsAreRefusedWhileLeasesAreOff() {
-    run("kv get nobody --consistency lease")
+    run("kv get absent --consistency lease")
         .assertFails(1)
         .startsWith("quorate: ")
         .contains("lease");

@@ -10,6 +10,7 @@ import io.quorate.s3.endpoint.FaultConfig;
 import io.quorate.s3.endpoint.S3Endpoint;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,8 +21,11 @@ import org.junit.jupiter.api.parallel.Resources;
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
 @Tag("full")
 class S3CommandsTest {
+  @AutoClose private S3Endpoint endpoint;
+
   @BeforeEach
-  void setCredentials() {
+  void start() throws IOException {
+    endpoint = S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS.withBucket("orders"));
     System.setProperty("aws.accessKeyId", "any");
     System.setProperty("aws.secretAccessKey", "thing");
   }
@@ -32,67 +36,53 @@ class S3CommandsTest {
     System.clearProperty("aws.secretAccessKey");
   }
 
-  private static CommandResult probe(S3Endpoint endpoint, String... more) {
-    return CommandResult.of(
-        "s3", "probe", "--quick", "--endpoint", endpoint.uri(), "--bucket", "orders", more);
+  private CommandResult probe(String bucket, String... more) {
+    return CommandResult.run(
+        "s3 probe --quick --endpoint", endpoint.uri(), "--bucket", bucket, more);
   }
 
   @Test
-  void conformingBucketPassesProbe() throws IOException {
-    try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS)) {
-      CommandResult run = probe(endpoint);
-      assertThat(run.err())
-          .startsWith("probing 1 of 10: reads see all completed writes")
-          .hasLineCount(10);
-      assertThat(run.out())
-          .contains("only one concurrent create succeeds")
-          .contains("orders at " + endpoint.uri() + " passed the probe");
-      assertThat(run.code()).isZero();
-      assertThat(endpoint.objectKeys()).isEmpty();
-    }
+  void conformingBucketPassesProbe() {
+    CommandResult run = probe("orders");
+    assertThat(run.err())
+        .startsWith("probing 1 of 10: reads see all completed writes")
+        .hasLineCount(10);
+    assertThat(run.out())
+        .contains("only one concurrent create succeeds")
+        .contains("orders at " + endpoint.uri() + " passed the probe");
+    assertThat(run.code()).isZero();
+    assertThat(endpoint.objectKeys()).isEmpty();
   }
 
   @Test
-  void printsJsonReport() throws IOException {
-    try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS)) {
-      JsonNode report = probe(endpoint, "--json").json();
-      assertThat(report.get("fit").booleanValue()).isTrue();
-      assertThat(report.get("refusal").isNull()).isTrue();
-      assertThat(report.get("requirements")).hasSize(10);
-      assertThat(report.get("requirements").get(6).get("requirement").textValue())
-          .isEqualTo("atomic_create");
-      assertThat(report.get("left_behind")).isEmpty();
-    }
+  void printsJsonReport() {
+    JsonNode report = probe("orders", "--json").json();
+    assertThat(report.get("fit").booleanValue()).isTrue();
+    assertThat(report.get("refusal").isNull()).isTrue();
+    assertThat(report.get("requirements")).hasSize(10);
+    assertThat(report.get("requirements").get(6).get("requirement").textValue())
+        .isEqualTo("atomic_create");
+    assertThat(report.get("left_behind")).isEmpty();
   }
 
   @Test
-  void missingBucketFailsProbe() throws IOException {
-    try (S3Endpoint endpoint =
-        S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS.withBucket("other"))) {
-      probe(endpoint)
-          .assertExits(1)
-          .contains("could not be probed")
-          .contains("the bucket does not exist");
-    }
+  void missingBucketFailsProbe() {
+    probe("other")
+        .assertExits(1)
+        .contains("could not be probed")
+        .contains("the bucket does not exist");
   }
 
   @Test
-  void unresponsiveServerFailsProbe() throws IOException {
-    try (S3Endpoint endpoint =
-        S3Endpoint.start(
-            S3Endpoint.Options.DIRECTORY_BUCKETS.withFaults(FaultConfig.parse("lost=1")))) {
-      probe(endpoint)
-          .assertExits(1)
-          .contains("orders at " + endpoint.uri() + " could not be probed");
-    }
+  void unresponsiveServerFailsProbe() {
+    endpoint.setFaults(FaultConfig.parse("lost=1"));
+    probe("orders").assertExits(1).contains("orders at " + endpoint.uri() + " could not be probed");
   }
 
   @Test
-  void reportsPortInUse() throws IOException {
-    try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS)) {
-      CommandResult.of("s3", "serve", "--port", "" + endpoint.port())
-          .assertFails(2)
-          .startsWith("quorate: cannot listen on port " + endpoint.port());
-    }
+  void reportsPortInUse() {
+    CommandResult.of("s3", "serve", "--port", "" + endpoint.port())
+        .assertFails(2)
+        .startsWith("quorate: cannot listen on port " + endpoint.port());
   }
 }
