@@ -186,7 +186,7 @@ final class EventDescriptions {
           "{at} has a corrupt log, and asks {peer} up to which index the log must be"
               + " repaired.";
       case "RepairGoal" ->
-          "{at} tells {peer} up to which index it must repair its log before it may vote again.";
+          "{at} reports up to which index {peer} must repair its log before it may vote again.";
       case "FetchEntries" -> "{at} has lost entries from its disk and requests them from {peer}.";
       case "FetchReply" -> "{at} sends {peer} the requested entries, omitting any that {at} lacks.";
       case "SnapshotWanted" ->
