@@ -41,7 +41,7 @@ public final class ApplicationRun {
     SimPlan plan =
         random
             .withCluster(
-                random.cluster().withRoom(1 << 20).withSessionLimits(SessionLimits.DEFAULT))
+                random.cluster().withCommandBytesMax(1 << 20).withSessionLimits(SessionLimits.DEFAULT))
             .withWorkload(random.workload().withClients(1));
     var extensions =
         new SimulationExtension.Factory() {

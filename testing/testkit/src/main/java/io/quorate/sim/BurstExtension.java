@@ -43,7 +43,7 @@ final class BurstExtension implements SimulationExtension {
   private void begin() {
     if (!stopped) {
       applyNanos = random.between(15 * MILLI, 40 * MILLI);
-      world.tell(TraceKind.FAULT, "world", null, "a burst begins", applyNanos);
+      world.trace(TraceKind.FAULT, "world", null, "a burst begins", applyNanos);
       submit(
           applyNanos / random.between(2, 4),
           world.now() + random.between(1_000 * MILLI, 4_000 * MILLI));

@@ -73,7 +73,7 @@ final class CrashLoopExtension implements SimulationExtension {
 
   private void crash(SimNode victim) {
     world.coverage().hit("crash loop.crashed");
-    world.tell(TraceKind.FAULT, "world", null, victim + " crashes, and never returns", 0);
+    world.trace(TraceKind.FAULT, "world", null, victim + " crashes, and never returns", 0);
     victim.retire();
     if (random.coin()) {
       victim.breakConnections(random);

@@ -62,7 +62,7 @@ final class LeaderTaskExtension implements SimulationExtension {
   private void begin(SimNode node, Lead lead) {
     long epoch = lead.epoch();
     world.coverage().hit("leader task.begun");
-    world.tell(TraceKind.NOTE, node.machine().value(), null, "begins its leader task", epoch);
+    world.trace(TraceKind.NOTE, node.machine().value(), null, "begins its leader task", epoch);
     Oracle oracle = cluster.oracleOf(node, epoch);
     if (!leads(node, epoch)) {
       fail("began without leadership", node, epoch);

@@ -303,7 +303,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
     ClusterOptions original = plan.cluster();
     SimPlan raised =
         plan.withCluster(
-            original.withRoom(COMMAND_BYTES_MAX).withSessionLimits(SessionLimits.DEFAULT));
+            original.withCommandBytesMax(COMMAND_BYTES_MAX).withSessionLimits(SessionLimits.DEFAULT));
     return config.clients() == 0
         ? raised
         : raised.withWorkload(raised.workload().withClients(config.clients()));

@@ -49,7 +49,7 @@ final class PreferredLeaderExtension implements SimulationExtension {
     }
     Configuration members = cluster.oracle().configurationOf(leader.machine());
     for (SimNode node : cluster.nodes()) {
-      boolean votes = members == null ? node.isFounder() : members.staysVoter(node.id());
+      boolean votes = members == null ? node.isInitialMember() : members.staysVoter(node.id());
       if (votes
           && node.isLive()
           && !HealthyQuorum.waitsForDeadVoter(cluster, node)

@@ -111,7 +111,7 @@ final class RecoveryCheck {
       if (report != null && cluster.world().failure() == null) {
         cluster
             .world()
-            .tell(TraceKind.LIFE, node.toString(), null, "health: " + report.health(), 0);
+            .trace(TraceKind.LIFE, node.toString(), null, "health: " + report.health(), 0);
       }
     }
   }
@@ -169,12 +169,12 @@ final class RecoveryCheck {
         continue;
       }
       if (cluster.oracle().isRemoved(node.id())
-          && node.isFounder()
+          && node.isInitialMember()
           && !node.hasForgotten()
           && !switchedAsNonMember(node)) {
         return node.id() + " was removed from the group, but is still running";
       }
-      if (cluster.oracle().isRemoved(node.id()) || !(node.isFounder() || isKnown(node))) {
+      if (cluster.oracle().isRemoved(node.id()) || !(node.isInitialMember() || isKnown(node))) {
         continue; // The replica was removed or has not been added yet.
       }
       Configuration known = cluster.oracle().configurationOf(leader.machine());

@@ -65,7 +65,7 @@ final class RestoreExtension implements SimulationExtension {
 
   private void delayRestore(SimNode node, long untilNanos, String what) {
     world.coverage().hit("restore." + what);
-    world.tell(TraceKind.FAULT, node.machine().value(), null, "the restore " + what, 0);
+    world.trace(TraceKind.FAULT, node.machine().value(), null, "the restore " + what, 0);
     node.holdStateMachine(untilNanos);
   }
 

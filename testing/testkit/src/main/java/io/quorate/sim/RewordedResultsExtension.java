@@ -75,7 +75,7 @@ final class RewordedResultsExtension implements SimulationExtension {
     if (!stopped) {
       countMismatches();
       reworded = !reworded;
-      world.tell(TraceKind.FAULT, node.id().value(), null, "gets code with other results", 0);
+      world.trace(TraceKind.FAULT, node.id().value(), null, "gets code with other results", 0);
       node.shutDown(node::start);
       scheduleDeployment();
     }

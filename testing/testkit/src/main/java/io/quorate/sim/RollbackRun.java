@@ -80,7 +80,7 @@ final class RollbackRun {
   }
 
   private void run() {
-    world.tell(TraceKind.FAULT, "world", null, "a new group starts, to be rolled back", 0);
+    world.trace(TraceKind.FAULT, "world", null, "a new group starts, to be rolled back", 0);
     group.start();
     use();
     // A copy without a group id would become another group, which the clients rightly reject.
@@ -142,7 +142,7 @@ final class RollbackRun {
 
   private void rollBack(Copy copy) {
     group.nodes().forEach(SimNode::retire);
-    world.tell(TraceKind.FAULT, "world", null, "roll back to index " + copy.lastIndex, 0);
+    world.trace(TraceKind.FAULT, "world", null, "roll back to index " + copy.lastIndex, 0);
     group = newGroup();
     for (int i = 0; i < copy.disks.size(); i++) {
       group.nodes().get(i).disk().putBack(copy.disks.get(i));

@@ -73,7 +73,7 @@ final class SharedMachinesExtension implements SimulationExtension {
     workload.profile().setQuiet(!random.chance(0.01));
     if (!stopped && random.chance(0.004)) {
       boolean congested = random.coin();
-      world.tell(TraceKind.FAULT, "world", null, congested ? "congestion" : "no congestion", 0);
+      world.trace(TraceKind.FAULT, "world", null, congested ? "congestion" : "no congestion", 0);
       machines.setCongested(congested);
       if (congested) {
         world.coverage().hit("groups.congested");

@@ -86,7 +86,7 @@ final class BackendSwitchHistory {
 
   private void add(BackendSpec spec, Oracle oracle) {
     List<ProtocolInvariant> invariants = catalog.configure(spec).invariants().get();
-    oracle.tellBy(invariants);
+    oracle.describeWith(invariants);
     generations.add(
         new SimBackendGeneration(generations.size(), catalog.backend(spec), invariants, oracle));
   }
@@ -110,7 +110,7 @@ final class BackendSwitchHistory {
         old.oracle().seal(catalog.configure(seal.successor()).traits(), seal.members()));
     String pair = old.backend().name() + " to " + seal.successor().name();
     world.coverage().hit("switch." + pair);
-    world.tell(
+    world.trace(
         TraceKind.LIFE,
         "world",
         null,

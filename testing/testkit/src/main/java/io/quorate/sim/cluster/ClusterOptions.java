@@ -75,7 +75,7 @@ public record ClusterOptions(
    * Returns a copy with the given command size limit. Raises the limit on in-flight bytes to at
    * least twice that size.
    */
-  public ClusterOptions withRoom(int bytes) {
+  public ClusterOptions withCommandBytesMax(int bytes) {
     RuntimeLimits original = limits;
     return withLimits(
         new RuntimeLimits(

@@ -60,9 +60,9 @@ final class NodeConfigFile {
     }
     int generation =
         disk.configuredGeneration() < 0 ? cluster.switches() : disk.configuredGeneration();
-    List<NodeId> members = node.isFounder() ? cluster.members() : List.of(id);
+    List<NodeId> members = node.isInitialMember() ? cluster.members() : List.of(id);
     boolean missedSwitch =
-        node.startRefusal() != null && (disk.backend().read() != null || !node.isFounder());
+        node.startRefusal() != null && (disk.backend().read() != null || !node.isInitialMember());
     if (missedSwitch || mayCreateLogAfterSwitch()) {
       members = cluster.machines(); // The other initial members may all have been replaced.
     }
@@ -72,7 +72,7 @@ final class NodeConfigFile {
             id,
             "the disk of " + id,
             members,
-            !node.isFounder(),
+            !node.isInitialMember(),
             cluster.spec(generation));
     // The initial members, which this machine lists, may all have been replaced.
     IdentityReport group =
@@ -82,7 +82,7 @@ final class NodeConfigFile {
 
   private boolean mayCreateLogAfterSwitch() {
     return written == null
-        && node.isFounder()
+        && node.isInitialMember()
         && cluster.switches() > 0
         && cluster.bucket() == null
         && disk.configuredGeneration() >= 0

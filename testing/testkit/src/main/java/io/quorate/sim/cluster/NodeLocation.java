@@ -30,7 +30,7 @@ public final class NodeLocation {
     cluster.addresses().assign(ip, node);
     for (NodeId member : cluster.members()) {
       listed.put(
-          member, node.isFounder() ? member + ":1" : cluster.node(member).location().address);
+          member, node.isInitialMember() ? member + ":1" : cluster.node(member).location().address);
     }
   }
 

@@ -122,7 +122,7 @@ final class NodeProcess {
     StateMachine machine = cluster.newStateMachine(node.machine());
     stateMachine = machine;
     codeVersion = cluster.deployments().versionOf(id);
-    world.tell(
+    world.trace(
         TraceKind.LIFE,
         node.machine().value(),
         null,

@@ -77,7 +77,7 @@ final class NodeScheduler {
     }
     paused = true;
     this.ioContinues = ioContinues;
-    world.tell(TraceKind.LIFE, node.machine().value(), null, "pauses", 0);
+    world.trace(TraceKind.LIFE, node.machine().value(), null, "pauses", 0);
     SimActorHost running = host;
     if (running != null) {
       running.pause(this::isInsideTurn);
@@ -98,7 +98,7 @@ final class NodeScheduler {
     }
     paused = false;
     world.coverage().hit("node.resumed");
-    world.tell(TraceKind.LIFE, node.machine().value(), null, "resumes", 0);
+    world.trace(TraceKind.LIFE, node.machine().value(), null, "resumes", 0);
     SimActorHost running = host;
     if (running != null) {
       running.resume(() -> random.below(200_000));

@@ -64,7 +64,7 @@ final class OperatedLogs {
     }
     var holder = new Holder(machine, new ArrayList<>(log.invariants));
     log.holders.put(machine.id(), holder);
-    log.oracle.tellBy(log.invariants);
+    log.oracle.describeWith(log.invariants);
     return new SimBackendGeneration(
         generation, catalog.backend(spec), holder.invariants, log.oracle);
   }

@@ -113,7 +113,7 @@ public final class SimCluster {
     oracle = new Oracle(world, backend.traits(), disks);
     timeChecker = new ConsensusTimeChecker(world, options.nodes(), options.clockOffsetMaxNanos());
     deployments = new DeploymentTracker(world, this::nodes);
-    oracle.tellBy(protocolInvariants);
+    oracle.describeWith(protocolInvariants);
     generation = new SimBackendGeneration(0, created, protocolInvariants, oracle);
     if (bucket == null) {
       // As after "quorate init" with a group id. Operator runs create their groups without one.
@@ -419,8 +419,8 @@ public final class SimCluster {
    * this is at most one, because the group may shrink to three voters.
    */
   private int toleratedFailures() {
-    int ofFounders = mayHaveTwoVoters ? 0 : (members.size() - 1) / 2;
-    return hasMembershipChanges ? Math.min(1, ofFounders) : ofFounders;
+    int ofInitialMembers = mayHaveTwoVoters ? 0 : (members.size() - 1) / 2;
+    return hasMembershipChanges ? Math.min(1, ofInitialMembers) : ofInitialMembers;
   }
 
   /**

@@ -149,7 +149,7 @@ public final class SimNode implements SimActorHost.HostMachine {
   }
 
   /** Returns true if the replica is an initial member of the group. */
-  public boolean isFounder() {
+  public boolean isInitialMember() {
     return cluster.isInitialMember(id);
   }
 
@@ -474,7 +474,7 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   /** Adds an event in the life of this machine to the trace. */
   public void trace(String what) {
-    world.tell(TraceKind.LIFE, machine.value(), null, what, 0);
+    world.trace(TraceKind.LIFE, machine.value(), null, what, 0);
   }
 
   int runNumber() {

@@ -147,7 +147,7 @@ public final class SnapshotCodeFaults implements AutoCloseable {
 
     private void trace(String fault) {
       world.coverage().hit("snapshot code." + fault);
-      world.tell(TraceKind.FAULT, node.machine().value(), null, "snapshot code " + fault, 0);
+      world.trace(TraceKind.FAULT, node.machine().value(), null, "snapshot code " + fault, 0);
     }
 
     private void hang() {

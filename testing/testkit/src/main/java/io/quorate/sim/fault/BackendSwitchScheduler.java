@@ -139,7 +139,7 @@ public final class BackendSwitchScheduler {
     return new Configuration(
         cluster.nodes().stream()
             .filter(
-                node -> !node.isLeaving() && (node.isFounder() || status.members().has(node.id())))
+                node -> !node.isLeaving() && (node.isInitialMember() || status.members().has(node.id())))
             .map(node -> new Member(node.id(), Part.VOTER, addressOf(node, status)))
             .toList(),
         0);

@@ -35,7 +35,7 @@ final class DiskStallInjector {
    */
   void stall(SimNode node, int messages) {
     if (messagesLeft.put(node.machine().value(), messages) == null) {
-      world.tell(
+      world.trace(
           TraceKind.FAULT, "world", null, "election storm stalls the disk of " + node.machine(), 0);
       extend(node, world.now() + STALL_NANOS_MAX);
     }

@@ -239,8 +239,8 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
   }
 
   @Override
-  public void told(TraceKind kind, String at, Object what) {
-    holds.told(kind, at, what);
+  public void onTrace(TraceKind kind, String at, Object what) {
+    holds.onTrace(kind, at, what);
     if (what instanceof RoleChangeEvent event) {
       NodeId node = NodeId.of(at);
       electionStates.onRole(node, event.change());

@@ -176,8 +176,8 @@ final class ElectionStormInjector implements World.Listener {
   }
 
   @Override
-  public void told(TraceKind kind, String at, Object what) {
-    messages.told(kind, at, what);
+  public void onTrace(TraceKind kind, String at, Object what) {
+    messages.onTrace(kind, at, what);
     if (kind == TraceKind.SEND) {
       signal(AwaitedEvent.MESSAGE);
       if (ElectionMessageInterceptor.containsEntries(what)) {

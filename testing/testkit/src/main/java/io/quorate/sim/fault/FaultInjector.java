@@ -79,7 +79,7 @@ public final class FaultInjector {
   /** Ends all active faults and cancels future ones. */
   public void stop() {
     stopped = true;
-    world.tell(TraceKind.FAULT, "world", null, TraceLine.END_OF_FAULTS, 0);
+    world.trace(TraceKind.FAULT, "world", null, TraceLine.END_OF_FAULTS, 0);
     heal();
   }
 
@@ -111,7 +111,7 @@ public final class FaultInjector {
   private void execute(Fault fault) {
     injected++;
     world.coverage().hit("fault." + fault.kind().word());
-    world.tell(TraceKind.FAULT, "world", null, currentFault, fault.kind().ordinal());
+    world.trace(TraceKind.FAULT, "world", null, currentFault, fault.kind().ordinal());
     switch (fault.kind()) {
       case CRASH, CRASH_WITHIN, RESTART, PAUSE -> applyLifecycleFault(fault);
       case ISOLATE, PARTITION, CUT, CUT_ONE_WAY, MUTE, DEAFEN, CUT_CLIENT -> cut(fault);

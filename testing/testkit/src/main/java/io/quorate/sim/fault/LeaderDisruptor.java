@@ -140,6 +140,6 @@ final class LeaderDisruptor {
   }
 
   private void trace(String text) {
-    world.tell(TraceKind.FAULT, "world", null, "election storm " + text, 0);
+    world.trace(TraceKind.FAULT, "world", null, "election storm " + text, 0);
   }
 }

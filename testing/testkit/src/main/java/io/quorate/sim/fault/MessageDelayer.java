@@ -96,7 +96,7 @@ final class MessageDelayer implements World.Listener {
   }
 
   @Override
-  public void told(TraceKind kind, String at, Object what) {
+  public void onTrace(TraceKind kind, String at, Object what) {
     if (holds.isEmpty()) {
       return;
     }
@@ -136,6 +136,6 @@ final class MessageDelayer implements World.Listener {
   }
 
   private void trace(String text) {
-    world.tell(TraceKind.FAULT, "world", null, "election storm " + text, 0);
+    world.trace(TraceKind.FAULT, "world", null, "election storm " + text, 0);
   }
 }

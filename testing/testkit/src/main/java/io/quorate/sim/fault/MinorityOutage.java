@@ -80,7 +80,7 @@ public final class MinorityOutage {
   /** Heals all machines. */
   public void end() {
     ended = true;
-    world.tell(TraceKind.FAULT, "world", null, "the minority heals", 0);
+    world.trace(TraceKind.FAULT, "world", null, "the minority heals", 0);
     cluster.heal();
   }
 
@@ -88,7 +88,7 @@ public final class MinorityOutage {
   public void note(SimNode node, String defect) {
     defects.add(node.machine() + " " + defect);
     world.coverage().hit("minority." + defect);
-    world.tell(TraceKind.FAULT, "world", null, "minority: " + defects.getLast(), 0);
+    world.trace(TraceKind.FAULT, "world", null, "minority: " + defects.getLast(), 0);
   }
 
   private void inject(SimNode node, Defect defect) {

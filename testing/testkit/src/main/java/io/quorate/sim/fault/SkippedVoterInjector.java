@@ -114,7 +114,7 @@ public final class SkippedVoterInjector implements BackendSwitchScheduler.Checks
       others.forEach(node -> inject(FaultKind.CRASH, node));
       boolean joins = random.chance(0.7);
       String fault = "wipe " + skipped.id() + (joins ? ", add --join" : "") + ", heal the network";
-      cluster.world().tell(TraceKind.FAULT, "world", null, fault, 0);
+      cluster.world().trace(TraceKind.FAULT, "world", null, fault, 0);
       Membership lost = skipped.membership();
       skipped.wipe();
       var file =

@@ -221,14 +221,14 @@ public final class PeerConnections {
       other.latest.put(self, this);
       lastProblems.remove(expected);
       if (routes.isExclusive()) {
-        world.tell(
+        world.trace(
             TraceKind.LIFE, machine().value(), null, new Connected(machine(), other.machine()), 0);
       }
       return true;
     }
     if (!problem.equals(lastProblems.put(expected, problem))) {
       world.coverage().hit("net.refused a replica");
-      world.tell(TraceKind.DROP, machine().value(), other.machine().value(), problem, 0);
+      world.trace(TraceKind.DROP, machine().value(), other.machine().value(), problem, 0);
     }
     if (routes.isExclusive() && result.dialerEstablished()) {
       breakConnection(expected);

@@ -179,7 +179,7 @@ public final class SimNetwork {
       boolean passes = i < survivors && !dropped && lateNanos != Link.LOST;
       TraceKind kind = passes ? TraceKind.SEND : TraceKind.DROP;
       long digest = digest(frame.messages().get(i));
-      world.tell(kind, from.value(), to.value(), frame.shown().get(i), digest);
+      world.trace(kind, from.value(), to.value(), frame.shown().get(i), digest);
       if (passes && lateNanos > 0) {
         Frame singleMessage = selectMessages(frame, List.of(i));
         long sizeBytes = frame.messages().get(i).sizeBytes();

@@ -184,7 +184,7 @@ public final class SimTransport implements Transport {
     for (int i = 0; i < frame.messages().size(); i++) {
       ProtocolMessage message = decode(frame.messages().get(i), frame.names().get(i));
       if (!(message instanceof VerificationMessage)) {
-        world.tell(TraceKind.DELIVER, connections.machine().value(), from.value(), message, i);
+        world.trace(TraceKind.DELIVER, connections.machine().value(), from.value(), message, i);
       }
       to.onMessage(name, message);
     }

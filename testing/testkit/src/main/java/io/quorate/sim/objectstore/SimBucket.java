@@ -156,7 +156,7 @@ public final class SimBucket {
     if (sent.mutates()) {
       writesInFlight.merge(sent.key(), 1, Integer::sum);
     }
-    world.tell(
+    world.trace(
         TraceKind.STORE, node.value(), null, new RequestDescription(sent, "", null), sent.id());
     runCheck(() -> invariants.forEach(invariant -> invariant.onSent(sent)));
     return sent;
@@ -188,7 +188,7 @@ public final class SimBucket {
     }
     Execution done = new Execution(sent, before, objects.get(sent.key()), result);
     count(done, late);
-    world.tell(
+    world.trace(
         TraceKind.STORE, "store", sent.node().value(), describeExecution(sent, result), sent.id());
     runCheck(() -> {
       sent.execute();
@@ -218,7 +218,7 @@ public final class SimBucket {
   void respond(SimRequest sent, ObjectResult result) {
     removeFromInFlight(sent);
     if (sent.tryMarkResponded()) {
-      world.tell(
+      world.trace(
           TraceKind.STORE,
           sent.node().value(),
           "store",

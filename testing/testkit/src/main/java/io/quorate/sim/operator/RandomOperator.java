@@ -577,6 +577,6 @@ final class RandomOperator {
 
   private void trace(String step, Object target) {
     fleet.world().coverage().hit("operator." + step);
-    fleet.world().tell(TraceKind.FAULT, "operator", null, step + " " + target, 0);
+    fleet.world().trace(TraceKind.FAULT, "operator", null, step + " " + target, 0);
   }
 }

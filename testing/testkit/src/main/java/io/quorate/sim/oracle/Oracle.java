@@ -174,7 +174,7 @@ public final class Oracle {
   }
 
   /** Sets the protocol invariants whose {@code describe} methods are used to format trace lines. */
-  public void tellBy(List<? extends ProtocolInvariant> protocol) {
+  public void describeWith(List<? extends ProtocolInvariant> protocol) {
     describers = protocol;
   }
 
@@ -323,7 +323,7 @@ public final class Oracle {
     if (entry.kind() == EntryKind.CONFIGURATION) {
       committedMembers = Configuration.decode(entry.body());
     }
-    world.tell(TraceKind.COMMIT, node.value(), null, entry, entry.hash().low());
+    world.trace(TraceKind.COMMIT, node.value(), null, entry, entry.hash().low());
   }
 
   private void countCommands(Entry entry) {
@@ -439,7 +439,7 @@ public final class Oracle {
 
   /** Records and checks a role change. */
   void onRole(NodeId node, RoleChange change, LogView log) {
-    world.tell(
+    world.trace(
         TraceKind.ROLE,
         node.value(),
         null,
@@ -512,7 +512,7 @@ public final class Oracle {
 
   /** Checks that a durable write discards no committed entry. */
   public void onDurable(NodeId node, DurableWrite write, List<Entry> discarded) {
-    world.tell(TraceKind.PERSIST, node.value(), null, describe(write), write.token());
+    world.trace(TraceKind.PERSIST, node.value(), null, describe(write), write.token());
     LogBase base = write.base();
     boolean conflict = false;
     for (Entry entry : discarded) {

@@ -27,7 +27,7 @@ public final class World {
   /** Observes trace lines. */
   public interface Listener {
     /** Called for each trace line, in the middle of an event. Must not modify the simulation. */
-    void told(TraceKind kind, String at, Object what);
+    void onTrace(TraceKind kind, String at, Object what);
   }
 
   /** A scheduled event that can be cancelled. */
@@ -138,14 +138,14 @@ public final class World {
   }
 
   /** Adds a line to the trace at the current time. */
-  public void tell(TraceKind kind, String at, @Nullable String peer, Object what, long digest) {
+  public void trace(TraceKind kind, String at, @Nullable String peer, Object what, long digest) {
     trace.add(now, kind, at, peer, what, digest);
     Listener one = listener;
     if (one != null) {
-      one.told(kind, at, what);
+      one.onTrace(kind, at, what);
     }
     for (int i = 0; i < subscribers.size(); i++) {
-      subscribers.get(i).told(kind, at, what);
+      subscribers.get(i).onTrace(kind, at, what);
     }
   }
 
@@ -182,7 +182,7 @@ public final class World {
   private void fail(Violation violation) {
     if (failure == null) {
       failure = violation.message();
-      tell(TraceKind.VIOLATION, "world", null, violation, 0);
+      trace(TraceKind.VIOLATION, "world", null, violation, 0);
     }
   }
 

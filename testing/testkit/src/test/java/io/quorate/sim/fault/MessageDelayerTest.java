@@ -41,7 +41,7 @@ final class MessageDelayerTest {
 
   private void changeRole(NodeId node, Role role) {
     RoleChange change = new RoleChange(role, 2, role == Role.LEADER ? node : null, "test");
-    holds.told(TraceKind.ROLE, node.value(), new RoleChangeEvent(change, List.of()));
+    holds.onTrace(TraceKind.ROLE, node.value(), new RoleChangeEvent(change, List.of()));
     world.runUntil(world.now() + 1);
   }
 
@@ -70,7 +70,7 @@ final class MessageDelayerTest {
   @Test
   void receiverRestartDropsHeldMessages() {
     hold(ReleaseCondition.NEW_LEADER);
-    holds.told(TraceKind.LIFE, RECEIVER.value(), "starts again");
+    holds.onTrace(TraceKind.LIFE, RECEIVER.value(), "starts again");
     changeRole(OTHER, Role.LEADER);
     world.runUntil(TIMEOUT_NANOS);
     assertThat(arrived).isEmpty();
