@@ -2,6 +2,8 @@
 
 package io.quorate.sim.check;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,15 @@ final class HistoryBuilder {
   HistoryBuilder completed(
       int client, String function, String key, @Nullable String value, String... args) {
     return call(client, function, key, args).ok(client, value);
+  }
+
+  void assertPassed(Model<?> model) {
+    Verdict verdict = Linearizability.check(history, model);
+    assertThat(verdict.passed()).as(verdict.text()).isTrue();
+  }
+
+  void assertViolated(Model<?> model) {
+    assertThat(Linearizability.check(history, model)).isInstanceOf(Verdict.Violated.class);
   }
 
   History build() {

@@ -16,7 +16,7 @@ final class LinearizabilityCrossCheckTest {
   void keyValue() {
     compare(
         Models.keyValue(),
-        (random, client) ->
+        (random, _) ->
             switch (random.nextInt(6)) {
               case 0 -> Call.of("put", "k", value(random));
               case 1 -> Call.of("cas", "k", value(random), value(random));
@@ -30,7 +30,7 @@ final class LinearizabilityCrossCheckTest {
   void counter() {
     compare(
         Models.counter(),
-        (random, client) ->
+        (random, _) ->
             random.nextBoolean()
                 ? Call.of("add", "k", String.valueOf(1 + random.nextInt(2)))
                 : Call.of("read", "k"));
@@ -40,7 +40,7 @@ final class LinearizabilityCrossCheckTest {
   void listAppend() {
     compare(
         Models.listAppend(),
-        (random, client) ->
+        (random, _) ->
             random.nextBoolean() ? Call.of("append", "k", value(random)) : Call.of("read", "k"));
   }
 
@@ -49,15 +49,12 @@ final class LinearizabilityCrossCheckTest {
     int bad = 0;
     for (int seed = 0; seed < HISTORIES; seed++) {
       Random random = new Random(seed);
+      var generator = new RandomHistoryGenerator(seed);
+      generator.indeterminateRate = seed % 3 * 0.2;
+      generator.corruptRate = seed % 2 * 0.25;
+      int clients = 2 + random.nextInt(5);
       History history =
-          new RandomHistoryGenerator(seed)
-              .generate(
-                  model,
-                  calls,
-                  2 + random.nextInt(5),
-                  2 + random.nextInt(OPERATIONS_MAX - 1),
-                  seed % 3 * 0.2,
-                  seed % 2 * 0.25);
+          generator.generate(model, calls, clients, 2 + random.nextInt(OPERATIONS_MAX - 1));
       boolean expected = BruteForceChecker.isLinearizable(history, model);
       if (seed % 2 == 0) {
         assertThat(expected).as("generator, seed %s", seed).isTrue();

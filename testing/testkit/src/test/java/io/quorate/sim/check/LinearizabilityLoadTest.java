@@ -152,54 +152,14 @@ final class LinearizabilityLoadTest {
     return history;
   }
 
-  /** Generates a history of closed-loop clients against a single in-memory store. */
-  static History generateHistory(
+  /** Generates a history of closed-loop clients against a key-value store. */
+  private static History generateHistory(
       long seed, int operations, int keys, int clients, double indeterminateRate, boolean indexed) {
-    Random random = new Random(seed);
-    History history = new History();
-    Map<String, Models.Value> state = new HashMap<>();
-    List<Integer> waiting = new ArrayList<>();
-    List<Object[]> answered = new ArrayList<>();
-    Model<Models.Value> model = Models.keyValue();
-    int[] free = new int[clients];
-    for (int i = 0; i < clients; i++) {
-      free[i] = i;
-    }
-    int freeCount = clients;
-    int nextClient = clients;
-    long index = 0;
-    long now = 0;
-    while (history.size() < operations || !waiting.isEmpty() || !answered.isEmpty()) {
-      now += 500;
-      int roll = random.nextInt(3);
-      if (roll == 0 && freeCount > 0 && history.size() < operations) {
-        freeCount--;
-        waiting.add(history.call(free[freeCount], randomCall(random, keys, history.size()), now));
-      } else if (roll == 1 && !waiting.isEmpty()) {
-        int id = waiting.remove(/* index */ random.nextInt(waiting.size()));
-        Call call = history.operation(id).call();
-        Models.Value before = state.getOrDefault(call.key(), Models.Value.ABSENT);
-        String answer = responseFor(call, before);
-        Models.Value after = model.step(before, call, Answer.of(answer));
-        state.put(call.key(), after);
-        index++;
-        answered.add(new Object[] {id, answer, index});
-      } else if (roll == 2 && !answered.isEmpty()) {
-        Object[] first = answered.remove(/* index */ random.nextInt(Math.min(4, answered.size())));
-        int id = (Integer) first[0];
-        int client = history.operation(id).client();
-        if (random.nextDouble() < indeterminateRate) {
-          history.info(id, "timed out", now);
-          client = nextClient;
-          nextClient++;
-        } else {
-          history.ok(id, (String) first[1], indexed ? (Long) first[2] : 0, now);
-        }
-        free[freeCount] = client;
-        freeCount++;
-      }
-    }
-    return history;
+    var generator = new RandomHistoryGenerator(seed);
+    generator.indeterminateRate = indeterminateRate;
+    generator.indexed = indexed;
+    return generator.generate(
+        Models.keyValue(), (random, id) -> randomCall(random, keys, id), clients, operations);
   }
 
   private static Call randomCall(Random random, int keys, int unique) {
@@ -208,14 +168,6 @@ final class LinearizabilityLoadTest {
       case 0, 1 -> Call.of("put", key, "v" + unique);
       case 2 -> Call.of("cas", key, "v" + random.nextInt(unique + 1), "v" + unique);
       default -> Call.of("get", key);
-    };
-  }
-
-  private static String responseFor(Call call, Models.Value state) {
-    return switch (call.function()) {
-      case "get" -> state.text();
-      case "cas" -> String.valueOf(call.argument(0).equals(state.text()));
-      default -> null;
     };
   }
 }

@@ -22,18 +22,18 @@ final class LinearizabilityTest {
             .completed(1, "put", "x", null, "1")
             .completed(1, "put", "x", null, "2")
             .completed(2, "get", "x", "1");
-    assertViolated(h, KV);
+    h.assertViolated(KV);
   }
 
   @Test
   void detectsValueThatWasNeverWritten() {
-    assertViolated(new HistoryBuilder().completed(1, "get", "x", "7"), KV);
+    new HistoryBuilder().completed(1, "get", "x", "7").assertViolated(KV);
   }
 
   @Test
   void detectsLostWrite() {
     var h = new HistoryBuilder().completed(1, "put", "x", null, "1").completed(2, "get", "x", null);
-    assertViolated(h, KV);
+    h.assertViolated(KV);
   }
 
   @Test
@@ -45,7 +45,7 @@ final class LinearizabilityTest {
             .completed(2, "get", "x", "2")
             .completed(3, "get", "x", "1")
             .ok(1, null);
-    assertViolated(h, KV);
+    h.assertViolated(KV);
   }
 
   @Test
@@ -57,17 +57,17 @@ final class LinearizabilityTest {
               .call(1, "put", "x", "2")
               .completed(2, "get", "x", seen)
               .ok(1, null);
-      assertPassed(h, KV);
+      h.assertPassed(KV);
     }
   }
 
   @Test
   void aFailedOperationMustNotHaveTakenEffect() {
     var h = new HistoryBuilder().call(1, "put", "x", "1").fail(1).completed(2, "get", "x", "1");
-    assertViolated(h, KV);
+    h.assertViolated(KV);
     var clean =
         new HistoryBuilder().call(1, "put", "x", "1").fail(1).completed(2, "get", "x", null);
-    assertPassed(clean, KV);
+    clean.assertPassed(KV);
   }
 
   @Test
@@ -81,7 +81,7 @@ final class LinearizabilityTest {
             .completed(3, "get", "x", "2")
             .completed(3, "get", "x", "1")
             .completed(2, "get", "x", "1");
-    assertPassed(h, KV);
+    h.assertPassed(KV);
   }
 
   @Test
@@ -94,7 +94,7 @@ final class LinearizabilityTest {
             .completed(2, "put", "x", null, "2")
             .completed(3, "get", "x", "2")
             .completed(3, "get", "x", "1");
-    assertViolated(h, KV);
+    h.assertViolated(KV);
   }
 
   @Test
@@ -105,19 +105,19 @@ final class LinearizabilityTest {
             .info(1)
             .completed(2, "incr", "x", "1", "1")
             .completed(2, "get", "x", "1");
-    assertPassed(h, KV);
+    h.assertPassed(KV);
   }
 
   @Test
   void incompleteOperationIsIndeterminate() {
     var h = new HistoryBuilder().call(1, "put", "x", "1").completed(2, "get", "x", "1");
-    assertPassed(h, KV);
+    h.assertPassed(KV);
   }
 
   @Test
   void operationCannotTakeEffectBeforeInvocation() {
     var h = new HistoryBuilder().completed(2, "get", "x", "1").call(1, "put", "x", "1").info(1);
-    assertViolated(h, KV);
+    h.assertViolated(KV);
   }
 
   @Test
@@ -130,7 +130,7 @@ final class LinearizabilityTest {
             .ok(1, "false")
             .ok(2, "true")
             .completed(3, "get", "x", "2");
-    assertPassed(h, KV);
+    h.assertPassed(KV);
     var both =
         new HistoryBuilder()
             .completed(1, "put", "x", null, "0")
@@ -138,7 +138,7 @@ final class LinearizabilityTest {
             .call(2, "cas", "x", "0", "2")
             .ok(1, "true")
             .ok(2, "true");
-    assertViolated(both, KV);
+    both.assertViolated(KV);
   }
 
   @Test
@@ -150,7 +150,7 @@ final class LinearizabilityTest {
     for (int i = 7; i >= 0; i--) {
       h.ok(i, "true");
     }
-    assertPassed(h.completed(9, "get", "x", "8"), KV);
+    h.completed(9, "get", "x", "8").assertPassed(KV);
   }
 
   @Test
@@ -161,7 +161,7 @@ final class LinearizabilityTest {
             .call(1, "cas", "x", "0", "1")
             .info(1)
             .completed(2, "cas", "x", "true", "1", "2");
-    assertPassed(h, KV);
+    h.assertPassed(KV);
   }
 
   @Test
@@ -174,8 +174,8 @@ final class LinearizabilityTest {
             .info(2)
             .completed(3, "get", "x", "2")
             .completed(3, "get", "x", "1");
-    assertPassed(h, KV);
-    assertViolated(h.completed(3, "get", "x", "2"), KV);
+    h.assertPassed(KV);
+    h.completed(3, "get", "x", "2").assertViolated(KV);
   }
 
   @Test
@@ -187,8 +187,8 @@ final class LinearizabilityTest {
     for (int i = 0; i < 100; i++) {
       h.completed(2, "get", "k" + i, "v" + i);
     }
-    assertPassed(h, KV);
-    assertViolated(h.completed(2, "get", "k50", "v51"), KV);
+    h.assertPassed(KV);
+    h.completed(2, "get", "k50", "v51").assertViolated(KV);
   }
 
   @Test
@@ -201,7 +201,7 @@ final class LinearizabilityTest {
             .ok(2, null, 3)
             .call(3, "get", "x")
             .ok(3, "2", 1);
-    assertPassed(h, KV);
+    h.assertPassed(KV);
   }
 
   @Test
@@ -308,15 +308,5 @@ final class LinearizabilityTest {
                 + " #202")
         .contains("` old199");
     assertThat(((Verdict.Violated) verdict).window()).hasSizeLessThan(6);
-  }
-
-  private static void assertPassed(HistoryBuilder histories, Model<?> model) {
-    Verdict verdict = Linearizability.check(histories.build(), model);
-    assertThat(verdict.passed()).as(verdict.text()).isTrue();
-  }
-
-  private static void assertViolated(HistoryBuilder histories, Model<?> model) {
-    assertThat(Linearizability.check(histories.build(), model))
-        .isInstanceOf(Verdict.Violated.class);
   }
 }

@@ -2,7 +2,6 @@
 
 package io.quorate.sim.check;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
@@ -24,9 +23,9 @@ final class ModelsTest {
             .completed(1, "put", "k", null, "text")
             .completed(1, "incr", "k", "error", "1")
             .completed(1, "get", "k", "text");
-    assertPassed(h, Models.keyValue());
-    assertViolated(new HistoryBuilder().completed(1, "delete", "k", "true"), Models.keyValue());
-    assertViolated(new HistoryBuilder().completed(1, "incr", "k", "2", "1"), Models.keyValue());
+    h.assertPassed(Models.keyValue());
+    new HistoryBuilder().completed(1, "delete", "k", "true").assertViolated(Models.keyValue());
+    new HistoryBuilder().completed(1, "incr", "k", "2", "1").assertViolated(Models.keyValue());
   }
 
   @Test
@@ -37,20 +36,20 @@ final class ModelsTest {
             .call(2, "incr", "k", "1")
             .info(2)
             .completed(1, "incr", "k", "4", "1");
-    assertViolated(h, Models.keyValue());
+    h.assertViolated(Models.keyValue());
   }
 
   @Test
   void counterSemantics() {
-    assertPassed(
-        new HistoryBuilder()
-            .completed(1, "add", "c", "3", "3")
-            .completed(1, "add", "c", null, "4")
-            .completed(1, "read", "c", "7"),
-        Models.counter());
-    assertViolated(
-        new HistoryBuilder().completed(1, "add", "c", null, "3").completed(1, "read", "c", "0"),
-        Models.counter());
+    new HistoryBuilder()
+        .completed(1, "add", "c", "3", "3")
+        .completed(1, "add", "c", null, "4")
+        .completed(1, "read", "c", "7")
+        .assertPassed(Models.counter());
+    new HistoryBuilder()
+        .completed(1, "add", "c", null, "3")
+        .completed(1, "read", "c", "0")
+        .assertViolated(Models.counter());
   }
 
   @Test
@@ -62,8 +61,8 @@ final class ModelsTest {
             .ok(1, null)
             .ok(2, "1")
             .completed(3, "read", "l", "b a");
-    assertPassed(begin, Models.listAppend());
-    assertViolated(begin.completed(3, "read", "l", "a b"), Models.listAppend());
+    begin.assertPassed(Models.listAppend());
+    begin.completed(3, "read", "l", "a b").assertViolated(Models.listAppend());
   }
 
   @Test
@@ -71,15 +70,5 @@ final class ModelsTest {
     var h = new HistoryBuilder().completed(1, "explode", "k", null);
     assertThatThrownBy(() -> Linearizability.check(h.build(), Models.keyValue()))
         .hasMessageContaining("explode");
-  }
-
-  private static void assertPassed(HistoryBuilder histories, Model<?> model) {
-    Verdict verdict = Linearizability.check(histories.build(), model);
-    assertThat(verdict.passed()).as(verdict.text()).isTrue();
-  }
-
-  private static void assertViolated(HistoryBuilder histories, Model<?> model) {
-    assertThat(Linearizability.check(histories.build(), model))
-        .isInstanceOf(Verdict.Violated.class);
   }
 }

@@ -3,7 +3,9 @@
 package io.quorate.sim.check;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
@@ -14,89 +16,62 @@ import org.jspecify.annotations.Nullable;
  * deliberately corrupted.
  */
 final class RandomHistoryGenerator {
+  /** The fraction of operations with an indeterminate outcome. */
+  double indeterminateRate;
+
+  /** The fraction of responses that are replaced by an earlier response. */
+  double corruptRate;
+
+  /** Whether responses carry their position in the order of effects, as a log index. */
+  boolean indexed;
+
   private final Random random;
+
+  /** Generates the operation with a given id. */
+  interface CallGenerator {
+    Call next(Random random, int id);
+  }
+
+  private record Applied(int id, @Nullable String answer, long index) {}
 
   RandomHistoryGenerator(long seed) {
     random = new Random(seed);
   }
 
-  /** Generates a client's next operation. */
-  interface CallGenerator {
-    Call next(Random random, int client);
-  }
-
-  private static final class PendingOperation {
-    private final int id;
-    private final Call call;
-    private boolean done;
-    private @Nullable String answer;
-
-    private PendingOperation(int id, Call call) {
-      this.id = id;
-      this.call = call;
-    }
-  }
-
-  /**
-   * Generates a history.
-   *
-   * @param indeterminateRate the fraction of operations with an indeterminate outcome
-   * @param corruptRate the fraction of responses that are replaced by an earlier response
-   */
-  <S> History generate(
-      Model<S> model,
-      CallGenerator calls,
-      int clients,
-      int operations,
-      double indeterminateRate,
-      double corruptRate) {
+  <S> History generate(Model<S> model, CallGenerator calls, int clients, int operations) {
     History history = new History();
-    List<PendingOperation> running = new ArrayList<>();
-    List<PendingOperation> lost = new ArrayList<>();
+    Map<String, S> states = new HashMap<>();
+    List<Integer> invoked = new ArrayList<>();
+    List<Applied> applied = new ArrayList<>();
     List<String> seen = new ArrayList<>();
-    S state = model.initial();
-    int called = 0;
-    long now = 0;
-    while (called < operations || !running.isEmpty()) {
-      now += 1000;
-      if (running.size() < clients && called < operations && random.nextInt(3) != 0) {
-        Call call = calls.next(random, running.size());
-        running.add(new PendingOperation(history.call(called % clients, call, now), call));
-        called++;
-        continue;
+    long index = 0;
+    for (long now = 0; history.size() < operations || invoked.size() + applied.size() > 0; now++) {
+      int roll = random.nextInt(3);
+      int id = history.size();
+      if (roll == 0 && invoked.size() + applied.size() < clients && id < operations) {
+        invoked.add(history.call(id % clients, calls.next(random, id), now));
+      } else if (roll == 1 && !invoked.isEmpty()) {
+        id = invoked.remove(/* index */ random.nextInt(invoked.size()));
+        Call call = history.operation(id).call();
+        S state = states.getOrDefault(call.key(), model.initial());
+        String answer = findValidResponse(model, state, call);
+        states.put(call.key(), Objects.requireNonNull(model.step(state, call, Answer.of(answer))));
+        applied.add(new Applied(id, answer, indexed ? ++index : 0));
+      } else if (roll == 2 && !applied.isEmpty()) {
+        complete(history, applied.remove(random.nextInt(Math.min(4, applied.size()))), seen, now);
       }
-      if (running.isEmpty()) {
-        continue;
-      }
-      boolean late = !lost.isEmpty() && random.nextInt(8) == 0;
-      PendingOperation pending = pick(late ? lost : running);
-      if (!pending.done) {
-        String answer = findValidResponse(model, state, pending.call);
-        state = Objects.requireNonNull(model.step(state, pending.call, Answer.of(answer)));
-        pending.answer = answer;
-        pending.done = true;
-        continue;
-      }
-      if (late) {
-        continue;
-      }
-      running.remove(pending);
-      if (random.nextDouble() < indeterminateRate) {
-        history.info(pending.id, "gave up", now);
-        continue;
-      }
-      String answer = pending.answer;
-      if (!seen.isEmpty() && random.nextDouble() < corruptRate) {
-        answer = seen.get(random.nextInt(seen.size()));
-      }
-      seen.add(answer);
-      history.ok(pending.id, answer, 0, now);
     }
     return history;
   }
 
-  private PendingOperation pick(List<PendingOperation> from) {
-    return from.get(random.nextInt(from.size()));
+  private void complete(History history, Applied operation, List<String> seen, long nowNanos) {
+    if (random.nextDouble() < indeterminateRate) {
+      history.info(operation.id, "timed out", nowNanos);
+      return;
+    }
+    boolean corrupt = !seen.isEmpty() && random.nextDouble() < corruptRate;
+    seen.add(corrupt ? seen.get(random.nextInt(seen.size())) : operation.answer);
+    history.ok(operation.id, seen.getLast(), operation.index, nowNanos);
   }
 
   /** Finds a response that the model accepts by trying all candidates. */
