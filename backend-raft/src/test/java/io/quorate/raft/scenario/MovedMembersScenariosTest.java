@@ -9,7 +9,6 @@ import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.LogClient;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.raft.world.RaftWorlds;
-import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.SimClients;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.scenario.Scenario;
@@ -32,9 +31,7 @@ final class MovedMembersScenariosTest {
     s.cluster().expectChanges();
     s.run(Duration.ofSeconds(1));
     embedded = SimClients.embedded(s.cluster(), s.leader(), ClientOptions.DEFAULT);
-    remote =
-        SimClients.remote(
-            s.cluster(), "c9", ClientOptions.DEFAULT, NodeLocation.of(first).listed());
+    remote = SimClients.remote(s.cluster(), "c9", ClientOptions.DEFAULT, first.location().listed());
   }
 
   @Test

@@ -34,7 +34,7 @@ public final class NonMemberScenariosTest {
     SimNode old = s.leader();
     SimNode listed = s.node(4);
     SimNode nonMember = s.node(5);
-    NodeLocation location = NodeLocation.of(nonMember);
+    NodeLocation location = nonMember.location();
     s.happens("add n5");
     s.until(() -> location.known().containsKey(listed.id()), TIMEOUT, "n5 lists n4");
     s.cutOneWay(old, nonMember);

@@ -271,8 +271,7 @@ public final class ReaderInterleavingsTest extends S3ScenarioTestBase {
   @Test
   public void toleratesConcurrentHedgedWrites() {
     S3Config hedging = config("backoff-min = 5 ms, backoff-max = 20 ms, hedge = true");
-    StoreOptions tails =
-        new StoreOptions(6_000_000, 2_000_000, 0.2, 300_000_000, 0.5, 1_000, false);
+    StoreOptions tails = new StoreOptions(6_000_000, 2_000_000, 0.2, 300_000_000, 0.5, 1_000);
     start(3, hedging, tails);
     s.puts(1, 120, 10);
     assertThat(s.count("s3.412 on own data")).isPositive();

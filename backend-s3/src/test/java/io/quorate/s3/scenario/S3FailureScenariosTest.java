@@ -46,8 +46,7 @@ final class S3FailureScenariosTest extends S3ScenarioTestBase {
   @ParameterizedTest
   @ValueSource(ints = {0, 60, 120, 180, 240})
   void unreachableLeaderIsReplacedWithinThreeSeconds(int afterMs) {
-    StoreOptions amazon =
-        new StoreOptions(15_000_000, 10_000_000, 0.05, 100_000_000, 0, 1_000, false);
+    StoreOptions amazon = new StoreOptions(15_000_000, 10_000_000, 0.05, 100_000_000, 0, 1_000);
     SimNode old = start(3, S3Config.defaults(), amazon);
     s.run(Duration.ofMillis(2_000 + afterMs));
     final Pending inFlight = s.client(1).put(1, 11);

@@ -85,7 +85,7 @@ public final class BucketLossSimulation {
             source -> new S3Backend(S3ConfigGenerator.generate(source).with("")),
             Traits.SHARED_STORE,
             () -> List.of(oracle));
-    var store = new StoreOptions(2_000_000, 2_000_000, 0, 0, 0, seed % 2 == 0 ? 7 : 1_000, false);
+    var store = new StoreOptions(2_000_000, 2_000_000, 0, 0, 0, seed % 2 == 0 ? 7 : 1_000);
     scenario = Scenario.of(backend).nodes(1 + (int) (seed % 3)).seed(seed).store(store).start();
     random = scenario.world().random("bucket loss");
     nodes = scenario.cluster().nodes();

@@ -43,8 +43,7 @@ final class SimulatedGroup {
   private static final int PADDING_BYTES = 200;
 
   /** Close to the latency of S3 Standard in the measured rounds. */
-  private static final StoreOptions STORE =
-      new StoreOptions(15 * MILLI, 15 * MILLI, 0, 0, 0, 1000, false);
+  private static final StoreOptions STORE = new StoreOptions(15 * MILLI, 15 * MILLI, 0, 0, 0, 1000);
 
   private final World world;
   private final SimRandom random;

@@ -334,7 +334,7 @@ final class DirectedRun {
   }
 
   private void narrate(String step) {
-    world.trace(TraceKind.FAULT, "world", null, step, 0);
+    world.trace(TraceKind.FAULT, "world", step, 0);
   }
 
   private static ReplicaStatus status(SimNode node) {

@@ -78,7 +78,7 @@ final class EphemeralSimulationTest {
     @Override
     public void start(SimCluster cluster, SimWorkload workload) {
       for (String name : List.of("pod1", "pod2", "pod3")) {
-        var logs = workload.addClient(cluster, name, ClientOptions.DEFAULT);
+        var logs = workload.addClient(name, ClientOptions.DEFAULT);
         pods.add(new Pod(new Table(Table.Kind.MAP, name), cluster.world(), logs, () -> latest));
       }
       pods.forEach(Pod::start);

@@ -38,7 +38,7 @@ final class SimulatedWorker {
     world = cluster.world();
     random = world.random("worker/" + name);
     faultIntervalNanos = random.logBetween(15 * SECOND, 200 * SECOND);
-    logs = workload.addClient(cluster, name, ClientOptions.DEFAULT);
+    logs = workload.addClient(name, ClientOptions.DEFAULT);
     current = new Incarnation();
     scheduleFault();
   }

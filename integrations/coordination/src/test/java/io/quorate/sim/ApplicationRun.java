@@ -8,9 +8,7 @@ import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.machine.StateMachineTestConfig;
 import io.quorate.sim.machine.StateMachineWorkload;
 import io.quorate.sim.machine.ValueFormatters;
-import io.quorate.sim.operator.OperatorRun;
 import io.quorate.sim.workload.SimWorkload;
-import io.quorate.sim.workload.WorkloadOptions;
 import io.quorate.sim.world.World;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -41,85 +39,38 @@ public final class ApplicationRun {
     SimPlan plan =
         random
             .withCluster(
-                random.cluster().withCommandBytesMax(1 << 20).withSessionLimits(SessionLimits.DEFAULT))
+                random
+                    .cluster()
+                    .withCommandBytesMax(1 << 20)
+                    .withSessionLimits(SessionLimits.DEFAULT))
             .withWorkload(random.workload().withClients(1));
-    var extensions =
-        new SimulationExtension.Factory() {
+    Simulation traced = Boolean.getBoolean("quorate.trace") ? simulation.capture() : simulation;
+    SimRun run =
+        traced.workloadFactory((world, given) -> workload(world, given, programs)).prepare(plan);
+    run.extensions.add(
+        new SimulationExtension(run, "programs") {
           @Override
-          public void prepare(SimPlan given, SimCluster cluster) {
-            FeatureExtensions.FACTORY.prepare(given, cluster);
+          public void start() {
+            programs.start(cluster, workload);
           }
 
           @Override
-          public SimulationExtension attach(SimulationExtension.Context run) {
-            return new Extension(run, new FeatureExtensions(run), programs);
+          public void beforeRecovery() {
+            programs.endFaults();
+            await(PROGRESS_NANOS, programs::describePendingWork);
           }
-        };
-    return new SimRun(
-            Backends.simulated(simulation.backend()),
-            plan,
-            Boolean.getBoolean("quorate.trace"),
-            (world, options) -> workload(plan, world, options, programs),
-            extensions,
-            "")
-        .run();
+        });
+    return run.run();
   }
 
-  private static SimWorkload workload(
-      SimPlan plan, World world, WorkloadOptions options, Programs programs) {
+  private static SimWorkload workload(World world, SimPlan plan, Programs programs) {
     var config =
         new StateMachineTestConfig<StateMachine, byte[], byte[]>(
-                () -> programs.newStateMachine(world),
-                bytes -> bytes,
-                bytes -> bytes,
-                ValueFormatters.BYTES)
-            .with(1, (random, client) -> programs.backgroundCommand(), null);
-    var user = new StateMachineWorkload<>(world, options, config, plan.timeNanos());
-    return plan.has(SimFeature.OPERATOR)
-        ? new OperatorRun(
-            plan.cluster().nodes(),
-            plan.faults(),
-            plan.timeNanos(),
-            plan.has(SimFeature.SWITCH),
-            user)
-        : user;
-  }
-
-  private record Extension(
-      SimulationExtension.Context run, SimulationExtension features, Programs programs)
-      implements SimulationExtension {
-    @Override
-    public void drive(Runnable endFaults) {
-      programs.start(run.cluster(), run.workload());
-      features.drive(endFaults);
-    }
-
-    @Override
-    public void stop() {
-      features.stop();
-    }
-
-    @Override
-    public void beforeRecovery() {
-      features.beforeRecovery();
-      programs.endFaults();
-      SimulationExtension.await(
-          run.cluster().world(), PROGRESS_NANOS, programs::describePendingWork);
-    }
-
-    @Override
-    public @Nullable String describePendingWork() {
-      return features.describePendingWork();
-    }
-
-    @Override
-    public void finish() {
-      features.finish();
-    }
-
-    @Override
-    public void close() {
-      features.close();
-    }
+            () -> programs.newStateMachine(world),
+            bytes -> bytes,
+            bytes -> bytes,
+            ValueFormatters.BYTES);
+    config.commands = (random, client) -> programs.backgroundCommand();
+    return new StateMachineWorkload<>(world, plan.workload(), config, plan.timeNanos());
   }
 }

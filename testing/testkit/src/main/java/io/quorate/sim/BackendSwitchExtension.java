@@ -12,14 +12,27 @@ import io.quorate.sim.fault.BackendSwitchScheduler;
 import io.quorate.sim.fault.FaultScheduleGenerator;
 import io.quorate.sim.fault.MissedSwitchInjector;
 import io.quorate.sim.fault.SkippedVoterInjector;
+import io.quorate.sim.world.Participants;
 import io.quorate.sim.world.SimRandom;
 import java.util.List;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 
 /** Adds random backend switches to a run. */
-record BackendSwitchExtension(SimBackendSwitchManager switching, BackendSwitchScheduler operator)
-    implements SimulationExtension {
+final class BackendSwitchExtension extends Participants {
+  BackendSwitchExtension(SimRun run) {
+    SimCluster cluster = run.cluster;
+    BiConsumer<SimNode, BackendSwitchStep> faults = stepFaults(run);
+    if (missesSwitches(run.plan)) {
+      faults = faults.andThen(new MissedSwitchInjector(cluster, run.injector)::onStep);
+    }
+    var switching = add(new SimBackendSwitchManager(cluster, plugins(run.backend.name()), faults));
+    BackendSwitchScheduler.Checks checks =
+        run.plan.source().contains(FaultScheduleGenerator.SWITCH_SKIPPED)
+            ? new SkippedVoterInjector(cluster, run.injector, switching)
+            : (leader, members) -> BackendSwitchScheduler.runningMembers(cluster, leader, members);
+    add(new BackendSwitchScheduler(cluster, switching, checks));
+  }
+
   /** Returns the backends that a group can switch to, or throws if it cannot switch. */
   static List<SimPlugin> plugins(String initial) {
     if (!Simulation.BUILT_IN.contains(initial)) {
@@ -32,26 +45,13 @@ record BackendSwitchExtension(SimBackendSwitchManager switching, BackendSwitchSc
     return Simulation.BUILT_IN.stream().map(Backends::plugin).toList();
   }
 
-  static SimulationExtension attach(Context run) {
-    SimCluster cluster = run.cluster();
-    BiConsumer<SimNode, BackendSwitchStep> faults = (node, step) -> {};
-    if (hasStepFaults(run.plan())) {
-      faults = new BackendSwitchFaultInjector(cluster, run.injector())::onStep;
-    }
-    if (missesSwitches(run.plan())) {
-      faults = faults.andThen(new MissedSwitchInjector(cluster, run.injector())::onStep);
-    }
-    var switching = new SimBackendSwitchManager(cluster, plugins(run.backend().name()), faults);
-    BackendSwitchScheduler.Checks checks =
-        run.plan().source().contains(FaultScheduleGenerator.SWITCH_SKIPPED)
-            ? new SkippedVoterInjector(cluster, run.injector(), switching)
-            : (leader, members) -> BackendSwitchScheduler.runningMembers(cluster, leader, members);
-    var operator = new BackendSwitchScheduler(cluster, switching, checks);
-    operator.start();
-    return new BackendSwitchExtension(switching, operator);
+  static BiConsumer<SimNode, BackendSwitchStep> stepFaults(SimRun run) {
+    return hasStepFaults(run.plan)
+        ? new BackendSwitchFaultInjector(run.cluster, run.injector)::onStep
+        : (_, _) -> {};
   }
 
-  static boolean hasStepFaults(SimPlan plan) {
+  private static boolean hasStepFaults(SimPlan plan) {
     return plan.source().contains(FaultScheduleGenerator.SWITCH_STEP)
         || (plan.source().contains("swarm")
             && new SimRandom(plan.seed()).child("step faults").chance(0.6));
@@ -63,20 +63,5 @@ record BackendSwitchExtension(SimBackendSwitchManager switching, BackendSwitchSc
         || (plan.source().contains("swarm")
             && plan.features().size() > 1
             && new SimRandom(plan.seed()).child("missed switches").chance(0.25));
-  }
-
-  @Override
-  public void stop() {
-    operator.stop();
-  }
-
-  @Override
-  public @Nullable String describePendingWork() {
-    return switching.describeUnfinishedSwitch();
-  }
-
-  @Override
-  public void close() {
-    switching.close();
   }
 }

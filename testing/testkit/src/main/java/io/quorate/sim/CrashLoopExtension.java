@@ -5,12 +5,7 @@ package io.quorate.sim;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.protocol.ReplicaStatus;
-import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.trace.TraceKind;
-import io.quorate.sim.workload.SimWorkload;
-import io.quorate.sim.world.SimRandom;
-import io.quorate.sim.world.World;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
@@ -19,8 +14,7 @@ import java.util.function.BooleanSupplier;
  * does with crashed pods. The loop continues after the other faults have ended, and then checks
  * that the former members do not delay a failover.
  */
-final class CrashLoopExtension implements SimulationExtension {
-  private static final long MILLI = 1_000_000;
+final class CrashLoopExtension extends SimulationExtension {
 
   /** Covers the longest failure timeout of the random settings, but not a delay per member. */
   private static final long TAKEOVER_TIMEOUT_NANOS = 10_000 * MILLI;
@@ -29,42 +23,23 @@ final class CrashLoopExtension implements SimulationExtension {
   private static final int SHORT_LIVED_MAX = 64;
   private static final int FAILOVERS_MAX = 12;
 
-  private final SimCluster cluster;
-  private final SimWorkload workload;
-  private final World world;
-  private final SimRandom random;
-  private final long meanGapNanos;
-  private boolean stopped;
-
-  private CrashLoopExtension(Context run) {
-    cluster = run.cluster();
-    workload = run.workload();
-    world = cluster.world();
-    random = world.random("crash loop");
-    meanGapNanos = random.logBetween(700 * MILLI, 7_000 * MILLI);
+  CrashLoopExtension(SimRun run) {
+    super(run, "crash loop");
+    long meanGapNanos = random.logBetween(700 * MILLI, 7_000 * MILLI);
     cluster.expectChanges();
-    scheduleCrash();
+    repeat(
+        () -> random.exponential(meanGapNanos),
+        () -> {
+          crash(random.pick(running()));
+          startReplica();
+        });
   }
 
   /** The other backends admit a new name only through a membership change. */
-  static SimulationExtension attach(Context run) {
-    boolean applies =
-        run.cluster().bucket() != null
-            && !run.cluster().isOperated()
-            && !run.plan().has(SimFeature.SWITCH);
-    return applies ? new CrashLoopExtension(run) : NONE;
-  }
-
-  private void scheduleCrash() {
-    world.after(
-        random.exponential(meanGapNanos),
-        () -> {
-          if (!stopped) {
-            crash(random.pick(running()));
-            startReplica();
-            scheduleCrash();
-          }
-        });
+  static boolean appliesTo(SimRun run) {
+    return run.cluster.bucket() != null
+        && !run.cluster.isOperated()
+        && !run.plan.has(SimFeature.SWITCH);
   }
 
   private List<SimNode> running() {
@@ -73,7 +48,7 @@ final class CrashLoopExtension implements SimulationExtension {
 
   private void crash(SimNode victim) {
     world.coverage().hit("crash loop.crashed");
-    world.trace(TraceKind.FAULT, "world", null, victim + " crashes, and never returns", 0);
+    world.traceFault(victim + " crashes, and never returns");
     victim.retire();
     if (random.coin()) {
       victim.breakConnections(random);
@@ -84,11 +59,6 @@ final class CrashLoopExtension implements SimulationExtension {
     NodeId name = cluster.nextName();
     cluster.join(name);
     return cluster.node(name);
-  }
-
-  @Override
-  public void stop() {
-    stopped = true;
   }
 
   @Override
@@ -135,7 +105,6 @@ final class CrashLoopExtension implements SimulationExtension {
   }
 
   private void await(long timeoutNanos, BooleanSupplier done, String problem) {
-    SimulationExtension.await(
-        world, timeoutNanos, () -> done.getAsBoolean() ? null : "in a crash loop, " + problem);
+    await(timeoutNanos, () -> done.getAsBoolean() ? null : "in a crash loop, " + problem);
   }
 }

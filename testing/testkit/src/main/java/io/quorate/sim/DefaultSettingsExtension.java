@@ -3,45 +3,23 @@
 package io.quorate.sim;
 
 import io.quorate.core.protocol.AdminCommand;
-import io.quorate.sim.cluster.ShippedSettings;
-import io.quorate.sim.world.SimRandom;
 
 /**
  * Runs the replicas with the settings that ship. No run writes enough for an automatic snapshot
  * then, so an operator requests some.
  */
-final class DefaultSettingsExtension implements SimulationExtension {
+final class DefaultSettingsExtension extends SimulationExtension {
   private static final long SNAPSHOT_MEAN_NANOS = 2_000_000_000;
 
-  private final Context run;
-  private final SimRandom random;
-  private boolean stopped;
-
-  DefaultSettingsExtension(Context run) {
-    this.run = run;
-    random = run.cluster().world().random("defaults");
-    ShippedSettings.applyTo(run.cluster());
-    scheduleSnapshot();
+  DefaultSettingsExtension(SimRun run) {
+    super(run, "defaults");
+    cluster.settings().useShippedSettings();
+    repeat(() -> random.exponential(SNAPSHOT_MEAN_NANOS), this::takeSnapshot);
   }
 
-  private void scheduleSnapshot() {
-    run.cluster()
-        .world()
-        .after(
-            random.exponential(SNAPSHOT_MEAN_NANOS),
-            () -> {
-              if (stopped) {
-                return;
-              }
-              if (!run.workload().profile().isQuiet()) {
-                random.pick(run.cluster().nodes()).order(new AdminCommand.TakeSnapshot());
-              }
-              scheduleSnapshot();
-            });
-  }
-
-  @Override
-  public void stop() {
-    stopped = true;
+  private void takeSnapshot() {
+    if (!workload.profile().isQuiet()) {
+      random.pick(cluster.nodes()).order(new AdminCommand.TakeSnapshot());
+    }
   }
 }

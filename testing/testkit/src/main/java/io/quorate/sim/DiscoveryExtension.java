@@ -7,7 +7,6 @@ import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.LogClient;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.sim.cluster.SimClients;
-import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.fault.FaultScheduleGenerator;
 import java.util.Map;
@@ -21,29 +20,25 @@ import org.jspecify.annotations.Nullable;
  * addresses have changed since it started, the client of each follower must reach the leader in the
  * end.
  */
-final class DiscoveryExtension implements SimulationExtension {
+final class DiscoveryExtension extends SimulationExtension {
   private static final long POLL_NANOS = 200_000_000;
 
-  private final SimCluster cluster;
   private final Map<NodeId, LogClient> clients = new TreeMap<>();
   private final Set<NodeId> calling = new TreeSet<>();
   private final Set<NodeId> served = new TreeSet<>();
-  private boolean stopped;
 
-  private DiscoveryExtension(SimCluster cluster) {
-    this.cluster = cluster;
+  DiscoveryExtension(SimRun run) {
+    super(run, "discovery");
     poll();
   }
 
-  static SimulationExtension attach(Context run) {
-    boolean changes =
-        run.plan().faults().stream()
-            .anyMatch(fault -> FaultScheduleGenerator.CHANGING.contains(fault.kind().family()));
-    return changes ? new DiscoveryExtension(run.cluster()) : NONE;
+  static boolean appliesTo(SimRun run) {
+    return run.plan.faults().stream()
+        .anyMatch(fault -> FaultScheduleGenerator.CHANGING.contains(fault.kind().family()));
   }
 
   private void poll() {
-    cluster.world().after(POLL_NANOS, this::poll);
+    world.after(POLL_NANOS, this::poll);
     clients.values().removeIf(LogClient::isClosed);
     for (SimNode node : cluster.nodes()) {
       if (node.isLive()) {
@@ -66,7 +61,7 @@ final class DiscoveryExtension implements SimulationExtension {
               calling.remove(node);
               if (session != null) {
                 served.add(node);
-                cluster.world().after(0, () -> cluster.node(node).ask(replica -> session.close()));
+                world.after(0, () -> cluster.node(node).ask(replica -> session.close()));
               }
             });
   }
@@ -78,11 +73,6 @@ final class DiscoveryExtension implements SimulationExtension {
     SimNode leader = cluster.leader();
     ReplicaStatus status = node.status();
     return leader != null && status != null && leader.id().equals(status.leader());
-  }
-
-  @Override
-  public void stop() {
-    stopped = true;
   }
 
   @Override

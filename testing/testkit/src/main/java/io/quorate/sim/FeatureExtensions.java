@@ -3,104 +3,66 @@
 package io.quorate.sim;
 
 import io.quorate.sim.cluster.SimClients;
-import io.quorate.sim.cluster.SimCluster;
-import java.util.ArrayList;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
+import io.quorate.sim.cluster.SnapshotCodeFaults;
+import io.quorate.sim.operator.OperatorRun;
+import io.quorate.sim.workload.ProxyCaller;
+import io.quorate.sim.world.Participant;
+import io.quorate.sim.world.Participants;
 
 /**
- * The extensions that implement the features of a run. The browser lab never reaches this class, so
- * they may use threads.
+ * Adds the features of a plan to its run. The browser lab never reaches this class, so they may use
+ * threads.
  */
-final class FeatureExtensions implements SimulationExtension {
-  static final Factory FACTORY =
-      new Factory() {
-        @Override
-        public void prepare(SimPlan plan, SimCluster cluster) {
-          if (plan.has(SimFeature.DISCOVERY)) {
-            SimClients.useDiscovery(cluster);
-          }
-        }
+final class FeatureExtensions {
+  private FeatureExtensions() {}
 
-        @Override
-        public SimulationExtension attach(Context run) {
-          return new FeatureExtensions(run);
-        }
-      };
-
-  private final List<SimulationExtension> extensions = new ArrayList<>();
-
-  FeatureExtensions(Context run) {
+  /** Connects the workload, and attaches the features. */
+  static SimRun attach(SimRun run) {
+    if (run.plan.has(SimFeature.DISCOVERY)) {
+      SimClients.useDiscovery(run.cluster);
+    }
+    run.workload.connect(run.cluster);
     for (SimFeature feature : SimFeature.values()) {
-      if (run.plan().has(feature)) {
-        run.cluster().world().coverage().hit("feature." + feature.word());
-        extensions.add(create(feature, run));
+      if (run.plan.has(feature)) {
+        run.world.coverage().hit("feature." + feature.word());
+        run.extensions.add(create(feature, run));
       }
     }
-    if (!extensions.isEmpty() && !run.cluster().isOperated()) {
-      extensions.add(new StallCheck(run));
+    if (!run.plan.features().isEmpty() && !run.cluster.isOperated()) {
+      run.extensions.add(new StallCheck(run));
     }
+    return run;
   }
 
-  private static SimulationExtension create(SimFeature feature, Context run) {
+  private static Participant create(SimFeature feature, SimRun run) {
+    Participant none = new Participants();
+    boolean operated = run.cluster.isOperated();
     return switch (feature) {
       case DEFAULTS -> new DefaultSettingsExtension(run);
-      case DISCOVERY -> DiscoveryExtension.attach(run);
+      case DISCOVERY -> DiscoveryExtension.appliesTo(run) ? new DiscoveryExtension(run) : none;
       case SLEEP -> new SleepExtension(run);
       case GROUPS -> new SharedMachinesExtension(run);
       case BURSTS -> new BurstExtension(run);
       case REWORDED -> new RewordedResultsExtension(run);
-      case SNAPSHOT_CODE -> SnapshotCodeExtension.attach(run);
+      // An operator's checks expect that every start succeeds.
+      case SNAPSHOT_CODE -> operated ? none : new SnapshotCodeFaults(run.cluster);
       case RESTORES -> new RestoreExtension(run);
       case PREFERRED -> new PreferredLeaderExtension(run);
       case SUBMIT -> new SubmitExtension(run);
       case WATCH -> {
-        run.workload().addWatch();
-        yield NONE;
+        run.workload.addWatch();
+        yield none;
       }
       case LEADER_TASKS -> new LeaderTaskExtension(run);
-      case OPERATOR -> OperatorExtension.attach(run);
-      case MINORITY -> new ProgressCheck(run);
-      case CRASH_LOOP -> CrashLoopExtension.attach(run);
-      case PROXY -> ProxyExtension.attach(run);
-      case ROLLBACK -> RollbackRun.attach(run);
-      case SWITCH -> run.cluster().isOperated() ? NONE : BackendSwitchExtension.attach(run);
-    };
-  }
-
-  @Override
-  public void drive(Runnable endFaults) {
-    extensions.forEach(extension -> extension.drive(endFaults));
-  }
-
-  @Override
-  public void stop() {
-    extensions.forEach(SimulationExtension::stop);
-  }
-
-  @Override
-  public void beforeRecovery() {
-    extensions.forEach(SimulationExtension::beforeRecovery);
-  }
-
-  @Override
-  public @Nullable String describePendingWork() {
-    for (SimulationExtension extension : extensions) {
-      String pending = extension.describePendingWork();
-      if (pending != null) {
-        return pending;
+      case OPERATOR -> {
+        ((OperatorRun) run.workload).onSwitchStep(BackendSwitchExtension.stepFaults(run));
+        yield none;
       }
-    }
-    return null;
-  }
-
-  @Override
-  public void finish() {
-    extensions.forEach(SimulationExtension::finish);
-  }
-
-  @Override
-  public void close() {
-    extensions.forEach(SimulationExtension::close);
+      case MINORITY -> new ProgressCheck(run);
+      case CRASH_LOOP -> CrashLoopExtension.appliesTo(run) ? new CrashLoopExtension(run) : none;
+      case PROXY -> new ProxyCaller(run.cluster, run.workload);
+      case ROLLBACK -> RollbackRun.attach(run);
+      case SWITCH -> operated ? none : new BackendSwitchExtension(run);
+    };
   }
 }

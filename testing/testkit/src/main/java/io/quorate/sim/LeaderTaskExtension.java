@@ -10,13 +10,10 @@ import io.quorate.core.client.ClientOptions;
 import io.quorate.core.log.Entry;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.sim.cluster.SimClients;
-import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimLeaderTasks;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.oracle.Oracle;
 import io.quorate.sim.trace.TraceKind;
-import io.quorate.sim.workload.SimWorkload;
-import io.quorate.sim.world.World;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -28,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * entries are applied. It must stop with the leadership, and its commands must not be logged
  * afterwards, even if they were submitted before.
  */
-final class LeaderTaskExtension implements SimulationExtension {
+final class LeaderTaskExtension extends SimulationExtension {
   private static final int CLIENT = 20_003;
   private static final Duration PERIOD = Duration.ofMillis(300);
 
@@ -38,9 +35,6 @@ final class LeaderTaskExtension implements SimulationExtension {
   /** Different histories can have the same epoch. */
   private record Term(NodeId machine, long epoch) {}
 
-  private final SimCluster cluster;
-  private final SimWorkload workload;
-  private final World world;
   private final Map<Term, Lead> leads = new HashMap<>();
   private final Map<Term, Integer> lateRuns = new HashMap<>();
   private final Map<NodeId, Lead> latest = new HashMap<>();
@@ -48,13 +42,9 @@ final class LeaderTaskExtension implements SimulationExtension {
   /** The leader's last slot when a leadership ended, unless the epoch ended with it. */
   private final Map<Lead, Long> lastSlots = new HashMap<>();
 
-  private boolean stopped;
-
-  LeaderTaskExtension(Context run) {
-    cluster = run.cluster();
-    workload = run.workload();
-    world = cluster.world();
-    ClientOptions options = run.plan().workload().client();
+  LeaderTaskExtension(SimRun run) {
+    super(run, "leader tasks");
+    ClientOptions options = plan.workload().client();
     SimLeaderTasks.install(
         cluster, node -> SimClients.embedded(cluster, node, options), this::begin, this::onRole);
   }
@@ -62,7 +52,7 @@ final class LeaderTaskExtension implements SimulationExtension {
   private void begin(SimNode node, Lead lead) {
     long epoch = lead.epoch();
     world.coverage().hit("leader task.begun");
-    world.trace(TraceKind.NOTE, node.machine().value(), null, "begins its leader task", epoch);
+    world.trace(TraceKind.NOTE, node.machine().value(), "begins its leader task", epoch);
     Oracle oracle = cluster.oracleOf(node, epoch);
     if (!leads(node, epoch)) {
       fail("began without leadership", node, epoch);
@@ -123,11 +113,6 @@ final class LeaderTaskExtension implements SimulationExtension {
 
   private void fail(String what, SimNode node, long epoch) {
     world.fail("a leader task " + what + " (" + node.machine() + ", epoch " + epoch + ")");
-  }
-
-  @Override
-  public void stop() {
-    stopped = true;
   }
 
   @Override

@@ -13,12 +13,9 @@ import io.quorate.sim.machine.StateMachineTestConfig;
 import io.quorate.sim.machine.StateMachineWorkload;
 import io.quorate.sim.machine.UpgradeSpec;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -39,42 +36,13 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
   private static final Duration MINIMIZE_TIMEOUT = Duration.ofSeconds(10);
   private static final int MINIMIZE_RUNS_MAX = 300;
   private static final int COMMAND_BYTES_MAX = 64 << 20;
-  private static final int JVMS_DEFAULT = 4;
 
   private final Simulation simulation;
   private final StateMachineTestConfig<M, C, Q> config;
-  private final long firstSeed;
-  private final long lastSeed;
-  private final int jvms;
-  private final Consumer<String> onSkipped;
 
-  MachineSimulation(
-      Simulation simulation,
-      StateMachineTestConfig<M, C, Q> config,
-      long firstSeed,
-      long lastSeed) {
-    this(
-        simulation,
-        config,
-        firstSeed,
-        lastSeed,
-        JVMS_DEFAULT,
-        check -> System.err.println("quorate: skipped " + check));
-  }
-
-  private MachineSimulation(
-      Simulation simulation,
-      StateMachineTestConfig<M, C, Q> config,
-      long firstSeed,
-      long lastSeed,
-      int jvms,
-      Consumer<String> onSkipped) {
+  MachineSimulation(Simulation simulation, StateMachineTestConfig<M, C, Q> config) {
     this.simulation = simulation;
     this.config = config;
-    this.firstSeed = firstSeed;
-    this.lastSeed = lastSeed;
-    this.jvms = jvms;
-    this.onSkipped = onSkipped;
   }
 
   /** Returns a copy with the given number of clients, which submit the generated commands. */
@@ -82,24 +50,25 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
     if (number < 1) {
       throw new IllegalArgumentException("the number of clients must be at least 1, was " + number);
     }
-    return with(config.with(number, commands, config.queries()));
+    return with(copy -> {
+      copy.clients = number;
+      copy.commands = commands;
+    });
   }
 
   /** Returns a copy whose clients also send the generated queries as linearizable reads. */
   public MachineSimulation<M, C, Q> queries(Draw<? extends Q> queries) {
-    return with(config.with(config.clients(), config.commands(), queries));
+    return with(copy -> copy.queries = queries);
   }
 
   /** Returns a copy that checks an invariant after every command, on every replica. */
   public MachineSimulation<M, C, Q> invariant(Predicate<? super M> predicate) {
-    return invariant("number " + (config.invariants().size() + 1), predicate);
+    return invariant("number " + (config.invariants.size() + 1), predicate);
   }
 
   /** Returns a copy that checks a named invariant after every command, on every replica. */
   public MachineSimulation<M, C, Q> invariant(String name, Predicate<? super M> predicate) {
-    Map<String, Predicate<? super M>> more = new LinkedHashMap<>(config.invariants());
-    more.put(name, predicate);
-    return with(config.withInvariants(more));
+    return with(copy -> copy.invariants.put(name, predicate));
   }
 
   /**
@@ -110,14 +79,12 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
    */
   public MachineSimulation<M, C, Q> effect(
       String type, Function<byte[], byte @Nullable []> answer) {
-    TreeMap<String, Function<byte[], byte @Nullable []>> more = new TreeMap<>(config.receivers());
-    more.put(type, answer);
-    return with(config.withReceivers(more));
+    return with(copy -> copy.receivers.put(type, answer));
   }
 
   /** Returns a copy that uses the given function to format commands in reports. */
   public MachineSimulation<M, C, Q> words(Function<byte[], String> command) {
-    return with(config.withCommandFormatter(command));
+    return with(copy -> copy.formatters = copy.formatters.withCommand(command));
   }
 
   /**
@@ -129,7 +96,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
    * the JVM's default locale.
    */
   public MachineSimulation<M, C, Q> audit() {
-    return with(config.audited());
+    return with(copy -> copy.audit = true);
   }
 
   /**
@@ -143,7 +110,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
       throw new IllegalArgumentException(
           "the number of JVMs must be 0 or at least 2, was " + count);
     }
-    return new MachineSimulation<>(simulation, config, firstSeed, lastSeed, count, onSkipped);
+    return with(copy -> copy.jvms = count);
   }
 
   /**
@@ -152,7 +119,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
    * test.
    */
   public MachineSimulation<M, C, Q> onSkipped(Consumer<String> listener) {
-    return new MachineSimulation<>(simulation, config, firstSeed, lastSeed, jvms, listener);
+    return with(copy -> copy.onSkipped = listener);
   }
 
   /**
@@ -166,7 +133,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
    * @param newCode creates an empty state machine with the same name and a higher version
    */
   public MachineSimulation<M, C, Q> upgradeTo(Supplier<? extends StateMachine> newCode) {
-    return with(config.withUpgrade(new UpgradeSpec(config.factory(), newCode, null)));
+    return with(copy -> copy.upgradeTo(newCode, null));
   }
 
   /**
@@ -177,7 +144,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
    */
   public MachineSimulation<M, C, Q> upgradeTo(
       Supplier<? extends StateMachine> newCode, Draw<?> newCommands) {
-    return with(config.withUpgrade(new UpgradeSpec(config.factory(), newCode, newCommands)));
+    return with(copy -> copy.upgradeTo(newCode, newCommands));
   }
 
   /** Like {@link #upgradeTo(Supplier)}, with a factory that the audit can call in other JVMs. */
@@ -194,14 +161,12 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
 
   /** Returns a copy that injects faults for the given virtual time per seed. */
   public MachineSimulation<M, C, Q> time(Duration time) {
-    return new MachineSimulation<>(
-        simulation.time(time), config, firstSeed, lastSeed, jvms, onSkipped);
+    return new MachineSimulation<>(simulation.time(time), config);
   }
 
   /** Returns a copy with the given faults. See {@link Simulation#faults}. */
   public MachineSimulation<M, C, Q> faults(String names) {
-    return new MachineSimulation<>(
-        simulation.faults(names), config, firstSeed, lastSeed, jvms, onSkipped);
+    return new MachineSimulation<>(simulation.faults(names), config);
   }
 
   /**
@@ -211,8 +176,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
    * history separately. It is never selected at random, and cannot be used with {@code upgradeTo}.
    */
   public MachineSimulation<M, C, Q> features(String names) {
-    return new MachineSimulation<>(
-        simulation.features(names), config, firstSeed, lastSeed, jvms, onSkipped);
+    return new MachineSimulation<>(simulation.features(names), config);
   }
 
   /** Returns a copy that runs the seeds from {@code first} to {@code last}, inclusive. */
@@ -221,11 +185,16 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
       throw new IllegalArgumentException(
           "the seed range is empty: first seed " + first + " is greater than last seed " + last);
     }
-    return new MachineSimulation<>(simulation, config, first, last, jvms, onSkipped);
+    return with(copy -> {
+      copy.firstSeed = first;
+      copy.lastSeed = last;
+    });
   }
 
-  private MachineSimulation<M, C, Q> with(StateMachineTestConfig<M, C, Q> other) {
-    return new MachineSimulation<>(simulation, other, firstSeed, lastSeed, jvms, onSkipped);
+  private MachineSimulation<M, C, Q> with(Consumer<StateMachineTestConfig<M, C, Q>> change) {
+    StateMachineTestConfig<M, C, Q> copy = config.copy();
+    change.accept(copy);
+    return new MachineSimulation<>(simulation, copy);
   }
 
   /**
@@ -240,21 +209,22 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
 
   /** Runs the seeds until one fails. Returns its report, or null if all pass. */
   public @Nullable String run() {
-    if (config.commands() == null) {
+    if (config.commands == null) {
       throw new IllegalStateException(
           "no clients are configured; call clients(3, (random, client) -> …)");
     }
-    UpgradeSpec upgrade = config.upgrade();
+    UpgradeSpec upgrade = config.upgrade;
     String problem = upgrade == null ? null : upgrade.problem();
     if (problem != null) {
       return problem;
     }
     CommandFailureTracker failed = new CommandFailureTracker();
     Set<String> skipped = new LinkedHashSet<>();
-    CrossJvmChecker otherJvms = new CrossJvmChecker(config, jvms, skipped::add);
-    for (long seed = firstSeed; seed <= lastSeed; seed++) {
-      SeedRun<M, C, Q> seedRun = new SeedRun<>(simulation.seed(seed), config);
-      SimResult result = seedRun.run(withRaisedLimits(withFixedMembers(seedRun.simulation.plan())));
+    CrossJvmChecker otherJvms = new CrossJvmChecker(config, skipped::add);
+    for (long seed = config.firstSeed; seed <= config.lastSeed; seed++) {
+      var seedRun = new SeedRun(seed);
+      SimResult result =
+          seedRun.seeded.run(withRaisedLimits(withFixedMembers(seedRun.seeded.plan())));
       if (seedRun.last != null) {
         seedRun.last.addTo(failed);
       }
@@ -267,13 +237,13 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
       StateMachineWorkload<M, C, Q> passed = Objects.requireNonNull(seedRun.last);
       skipped.addAll(passed.skippedChecks());
       String difference =
-          otherJvms.add(seed, passed) || seed == lastSeed ? otherJvms.check() : null;
+          otherJvms.add(seed, passed) || seed == config.lastSeed ? otherJvms.check() : null;
       if (difference != null) {
         return simulation.backend() + ", " + difference;
       }
     }
     if (failed.problem() == null) {
-      skipped.forEach(onSkipped);
+      skipped.forEach(config.onSkipped);
     }
     return failed.problem();
   }
@@ -283,11 +253,11 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
    * voter, or the new version could become active before the rollback.
    */
   private SimPlan withFixedMembers(SimPlan plan) {
-    if (config.upgrade() != null && plan.has(SimFeature.OPERATOR)) {
+    if (config.upgrade != null && plan.has(SimFeature.OPERATOR)) {
       throw new IllegalArgumentException(
           "upgradeTo cannot be combined with the operator. Remove one of them");
     }
-    return config.upgrade() == null
+    return config.upgrade == null
         ? plan
         : plan.withFaults(
             plan.faults().stream()
@@ -303,40 +273,33 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
     ClusterOptions original = plan.cluster();
     SimPlan raised =
         plan.withCluster(
-            original.withCommandBytesMax(COMMAND_BYTES_MAX).withSessionLimits(SessionLimits.DEFAULT));
-    return config.clients() == 0
+            original
+                .withCommandBytesMax(COMMAND_BYTES_MAX)
+                .withSessionLimits(SessionLimits.DEFAULT));
+    return config.clients == 0
         ? raised
-        : raised.withWorkload(raised.workload().withClients(config.clients()));
+        : raised.withWorkload(raised.workload().withClients(config.clients));
   }
 
-  /**
-   * Runs one seed and keeps the workload of the most recent run, so that a failure can be
-   * diagnosed.
-   */
-  private static final class SeedRun<M extends StateMachine, C, Q> {
-    private final Simulation simulation;
+  private final class SeedRun {
+    private final Simulation seeded;
     private @Nullable StateMachineWorkload<M, C, Q> last;
 
-    SeedRun(Simulation simulation, StateMachineTestConfig<M, C, Q> config) {
-      long timeNanos = simulation.plan().timeNanos();
-      this.simulation =
-          simulation.workloadFactory((world, options) -> {
-            StateMachineWorkload<M, C, Q> work =
-                new StateMachineWorkload<>(world, options, config, timeNanos);
-            last = work;
-            return work;
-          });
-    }
-
-    SimResult run(SimPlan plan) {
-      return simulation.run(plan);
+    /** Keeps the workload of the most recent run of a seed, so that a failure can be diagnosed. */
+    SeedRun(long seed) {
+      long timeNanos = simulation.seed(seed).plan().timeNanos();
+      seeded =
+          simulation
+              .seed(seed)
+              .workloadFactory((world, plan) ->
+                  last = new StateMachineWorkload<>(world, plan.workload(), config, timeNanos));
     }
   }
 
-  private String formatReport(SeedRun<M, C, Q> seedRun, SimResult failed) {
+  private String formatReport(SeedRun seedRun, SimResult failed) {
     StateMachineDefect found = seedRun.last == null ? null : seedRun.last.diagnose();
     SimResult smaller =
-        new Minimiser(seedRun.simulation, MINIMIZE_RUNS_MAX, MINIMIZE_TIMEOUT).minimise(failed);
+        new Minimiser(seedRun.seeded, MINIMIZE_RUNS_MAX, MINIMIZE_TIMEOUT).minimise(failed);
     // If the bug is nondeterministic, the minimized run may pass. Report the original run in that
     // case.
     SimResult reported = smaller.passed() ? failed : smaller;
@@ -344,7 +307,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
     StateMachineDefect finding = again == null ? found : again;
     int clients = reported.plan().workload().clients();
     StringBuilder text = new StringBuilder();
-    text.append(seedRun.simulation.backend()).append(", seed ").append(failed.plan().seed());
+    text.append(seedRun.seeded.backend()).append(", seed ").append(failed.plan().seed());
     text.append(": ").append(reported.failure());
     if (finding != null) {
       text.append("\n  likely cause: ").append(finding.cause().text());

@@ -2,7 +2,6 @@
 
 package io.quorate.sim;
 
-import io.quorate.sim.fault.BackendSwitchFaultInjector;
 import io.quorate.sim.fault.Fault;
 import io.quorate.sim.fault.OperatorStep;
 import io.quorate.sim.operator.OperatorRun;
@@ -12,18 +11,12 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
-/** Generates, checks and runs the steps of the operator. */
-record OperatorExtension(OperatorRun run) implements SimulationExtension {
+/** Generates and checks the plans that have an operator. */
+final class OperatorExtension {
   /** The operator has its own steps for the first two, and the last needs the key-value store. */
   private static final List<String> EXCLUDED_FAMILIES = List.of("members", "move", "call");
 
-  static SimulationExtension attach(Context run) {
-    var operator = (OperatorRun) run.workload();
-    if (BackendSwitchExtension.hasStepFaults(run.plan())) {
-      operator.onSwitchStep(new BackendSwitchFaultInjector(run.cluster(), run.injector())::onStep);
-    }
-    return new OperatorExtension(operator);
-  }
+  private OperatorExtension() {}
 
   /**
    * Adds operator steps to a random plan.
@@ -64,15 +57,5 @@ record OperatorExtension(OperatorRun run) implements SimulationExtension {
       throw new IllegalArgumentException(
           what + " cannot be combined with the operator. Remove one of them");
     }
-  }
-
-  @Override
-  public void drive(Runnable endFaults) {
-    run.takeSteps(endFaults);
-  }
-
-  @Override
-  public void close() {
-    run.close();
   }
 }

@@ -5,10 +5,8 @@ package io.quorate.sim;
 import io.quorate.api.NodeId;
 import io.quorate.core.balance.LeaderPreference;
 import io.quorate.core.group.Configuration;
-import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.fault.HealthyQuorum;
-import io.quorate.sim.world.SimRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,18 +14,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Configures preferred leaders, and checks that the best available voter leads in the end. */
-final class PreferredLeaderExtension implements SimulationExtension {
+final class PreferredLeaderExtension extends SimulationExtension {
   /** Much shorter than in production, because backoffs last up to 64 times as long. */
   private static final Duration DELAY = Duration.ofMillis(200);
 
   private static final long TIMEOUT_NANOS = 120_000_000_000L;
 
-  private final SimCluster cluster;
   private final LeaderPreference preference;
 
-  PreferredLeaderExtension(Context run) {
-    cluster = run.cluster();
-    SimRandom random = cluster.world().random("preferred");
+  PreferredLeaderExtension(SimRun run) {
+    super(run, "preferred");
     List<NodeId> preferred = new ArrayList<>(cluster.machines());
     Collections.rotate(preferred, random.below(preferred.size()));
     // With an empty list, the members are ranked by a hash.
@@ -39,7 +35,7 @@ final class PreferredLeaderExtension implements SimulationExtension {
 
   @Override
   public void finish() {
-    SimulationExtension.await(cluster.world(), TIMEOUT_NANOS, this::describeBetterLeader);
+    await(TIMEOUT_NANOS, this::describeBetterLeader);
   }
 
   private @Nullable String describeBetterLeader() {
@@ -54,7 +50,7 @@ final class PreferredLeaderExtension implements SimulationExtension {
           && node.isLive()
           && !HealthyQuorum.waitsForDeadVoter(cluster, node)
           && preference.prefers(cluster.group(), node.id(), leader.id())) {
-        cluster.world().coverage().hit("preferred.awaited");
+        world.coverage().hit("preferred.awaited");
         return "the preferred leader " + node.id() + " does not take over from " + leader.id();
       }
     }

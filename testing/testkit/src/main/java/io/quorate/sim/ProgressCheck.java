@@ -4,14 +4,11 @@ package io.quorate.sim;
 
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.StopReason;
-import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.fault.MinorityOutage;
 import io.quorate.sim.workload.KvWorkload;
 import io.quorate.sim.workload.ReadProbe;
-import io.quorate.sim.workload.SimWorkload;
 import io.quorate.sim.world.Violation;
-import io.quorate.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -21,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Checks that a healthy quorum serves its clients while all other machines are broken. Healing
  * everything would hide a group or a client that waits for one particular machine.
  */
-final class ProgressCheck implements SimulationExtension {
+final class ProgressCheck extends SimulationExtension {
   /** The time within which each client must succeed. */
   private static final long TIMEOUT_NANOS = 30_000_000_000L;
 
@@ -34,16 +31,8 @@ final class ProgressCheck implements SimulationExtension {
   /** One write can succeed before a defect has its effect. */
   private static final int WRITES = 3;
 
-  private final SimPlan plan;
-  private final SimCluster cluster;
-  private final SimWorkload workload;
-  private final World world;
-
-  ProgressCheck(Context run) {
-    plan = run.plan();
-    cluster = run.cluster();
-    workload = run.workload();
-    world = cluster.world();
+  ProgressCheck(SimRun run) {
+    super(run, "progress");
   }
 
   /** No event has run since the faults were healed, so a chosen machine has not recovered. */

@@ -89,18 +89,10 @@ final class RandomSimulationPlanGenerator {
   }
 
   /**
-   * Generates the plan for a seed.
+   * Generates the plan for a seed with the given group size.
    *
    * @param faults {@code swarm} for random families, {@code none}, or a comma-separated list of
    *     families that may include {@code swarm}
-   */
-  static SimPlan generate(long seed, long timeNanos, String faults, StorageModel storageModel) {
-    return generate(seed, timeNanos, faults, storageModel, 0, true, false);
-  }
-
-  /**
-   * Generates the plan for a seed with the given group size.
-   *
    * @param size the number of replicas, or 0 for a random number
    * @param stable whether {@code swarm} selects only from {@link #STABLE_FAMILIES}
    * @param sleeps whether the group needs quiet seconds between the faults
@@ -130,7 +122,11 @@ final class RandomSimulationPlanGenerator {
             || storageModel == StorageModel.ALL
             || storageModel == StorageModel.SWITCHING;
     if (slow) {
-      cluster = cluster.withLimits(withLargerBatches(cluster.limits()));
+      // A batch must fit the commands that arrive while one slot is being written.
+      RuntimeLimits limits = cluster.limits();
+      cluster =
+          cluster.withBatches(
+              Math.max(limits.batchBytesMax(), 16_000), Math.max(limits.batchCommandsMax(), 16));
     }
     WorkloadOptions original = randomWorkloadOptions(root);
     WorkloadOptions workload = slow ? withStoreTimeouts(original, cluster.store()) : original;
@@ -190,10 +186,10 @@ final class RandomSimulationPlanGenerator {
   /** Regenerates a plan from its seed and {@link SimPlan#base()}. */
   static SimPlan regenerate(long seed, long timeNanos, String base) {
     StorageModel storageModel = StorageModel.of(base);
-    return generate(seed, timeNanos, storageModel.faults(base), storageModel);
+    return generate(seed, timeNanos, storageModel.faults(base), storageModel, 0, true, false);
   }
-
   /** Checks that a plan's {@code base} names only known fault families. */
+
   static void checkNames(String base) {
     StorageModel storageModel = StorageModel.of(base);
     checkFaults(storageModel.faults(base), storageModel);
@@ -327,25 +323,6 @@ final class RandomSimulationPlanGenerator {
     return random.chance(0.5) ? original.withScrubEvery(Duration.ofNanos(every)) : original;
   }
 
-  /** Raises the batch limits to fit the commands that arrive while one slot is being written. */
-  private static RuntimeLimits withLargerBatches(RuntimeLimits original) {
-    return new RuntimeLimits(
-        original.commandBytesMax(),
-        original.inFlightBytesMax(),
-        Math.max(original.batchBytesMax(), 16_000),
-        Math.max(original.batchCommandsMax(), 16),
-        original.readsWaitingMax(),
-        original.readTimeout(),
-        original.inboxMessagesMax(),
-        original.applyBacklogBytesMax(),
-        original.snapshotEveryLogBytes(),
-        original.snapshotsKept(),
-        original.tailBytesMax(),
-        original.sessionsMax(),
-        original.sessionExpireAfter(),
-        original.scrubEvery());
-  }
-
   private static StoreOptions randomStoreOptions(SimRandom random) {
     return new StoreOptions(
         random.logBetween(MILLI, 20 * MILLI),
@@ -353,8 +330,7 @@ final class RandomSimulationPlanGenerator {
         random.chance(0.5) ? random.logBetween(1, 50) / 1000.0 : 0,
         random.logBetween(20 * MILLI, 1_000 * MILLI),
         random.chance(0.5) ? 0.2 : 0,
-        random.chance(0.5) ? 1_000 : 3 + random.below(20),
-        false);
+        random.chance(0.5) ? 1_000 : 3 + random.below(20));
   }
 
   private static WorkloadOptions randomWorkloadOptions(SimRandom root) {

@@ -8,9 +8,9 @@ import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.workload.IdleSessionClient;
 import io.quorate.sim.workload.SimWorkload;
+import io.quorate.sim.world.Participant;
 import io.quorate.sim.world.Violation;
 import io.quorate.sim.world.World;
 import java.time.Duration;
@@ -29,14 +29,13 @@ final class RecoveryCheck {
   private final World world;
   private final SimCluster cluster;
   private final SimWorkload workload;
-  private final SimulationExtension extension;
+  private final Participant extension;
 
-  RecoveryCheck(
-      World world, SimCluster cluster, SimWorkload workload, SimulationExtension extension) {
-    this.world = world;
-    this.cluster = cluster;
-    this.workload = workload;
-    this.extension = extension;
+  RecoveryCheck(SimRun run) {
+    world = run.world;
+    cluster = run.cluster;
+    workload = run.workload;
+    extension = run.extensions;
   }
 
   /** Runs the simulation until the group has recovered, or fails it after the timeout. */
@@ -109,9 +108,7 @@ final class RecoveryCheck {
     for (SimNode node : cluster.nodes()) {
       ReplicaReport report = node.report();
       if (report != null && cluster.world().failure() == null) {
-        cluster
-            .world()
-            .trace(TraceKind.LIFE, node.toString(), null, "health: " + report.health(), 0);
+        node.trace("health: " + report.health());
       }
     }
   }

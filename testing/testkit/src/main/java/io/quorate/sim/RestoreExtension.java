@@ -9,12 +9,9 @@ import io.quorate.core.group.MemberChange;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.ReplicaStatus;
-import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.fault.MinorityOutage;
 import io.quorate.sim.trace.TraceKind;
-import io.quorate.sim.world.SimRandom;
-import io.quorate.sim.world.World;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -23,24 +20,17 @@ import java.util.function.Consumer;
  * does. After the faults, it checks that replicas which cannot load the state do not stop a group
  * that has a healthy quorum.
  */
-final class RestoreExtension implements SimulationExtension {
+final class RestoreExtension extends SimulationExtension {
   private static final long RESTORE_NANOS_MAX = 3_000_000_000L;
   private static final long SETTLE_NANOS = 5_000_000_000L;
   private static final int COMPACTION_ROUNDS_MAX = 10;
   private static final int LEADER_CHANGES = 3;
 
-  private final SimPlan plan;
-  private final SimCluster cluster;
-  private final World world;
-  private final SimRandom random;
   private final ProgressCheck progress;
   private Consumer<SimNode> onRestore = this::disturbAtRandom;
 
-  RestoreExtension(Context run) {
-    plan = run.plan();
-    cluster = run.cluster();
-    world = cluster.world();
-    random = world.random("restores");
+  RestoreExtension(SimRun run) {
+    super(run, "restores");
     progress = new ProgressCheck(run);
     cluster.settings().observeRestores(node -> onRestore.accept(node));
     if (mayReplace()) {
@@ -65,8 +55,8 @@ final class RestoreExtension implements SimulationExtension {
 
   private void delayRestore(SimNode node, long untilNanos, String what) {
     world.coverage().hit("restore." + what);
-    world.trace(TraceKind.FAULT, node.machine().value(), null, "the restore " + what, 0);
-    node.holdStateMachine(untilNanos);
+    world.trace(TraceKind.FAULT, node.machine().value(), "the restore " + what, 0);
+    node.scheduler().holdApply(untilNanos);
   }
 
   private void failRestore(SimNode node, long afterNanos) {
@@ -74,7 +64,7 @@ final class RestoreExtension implements SimulationExtension {
     world.after(
         afterNanos,
         () -> {
-          if (node.isStateMachineHeld()) {
+          if (node.scheduler().isApplyHeld()) {
             node.crash();
           }
         });
@@ -89,7 +79,7 @@ final class RestoreExtension implements SimulationExtension {
   @Override
   public void stop() {
     onRestore = node -> {};
-    cluster.nodes().forEach(node -> node.holdStateMachine(0));
+    cluster.nodes().forEach(node -> node.scheduler().holdApply(0));
   }
 
   @Override

@@ -9,40 +9,30 @@ import io.quorate.core.identity.Membership;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.verify.ResultHashCheckpoint;
-import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.trace.TraceKind;
-import io.quorate.sim.world.SimRandom;
-import io.quorate.sim.world.World;
 
 /**
  * Deploys and rolls back code that changes only results. No replica may count as diverged. Only one
  * of at least three replicas gets that code, because a changed replay needs a majority to confirm
  * it.
  */
-final class RewordedResultsExtension implements SimulationExtension {
+final class RewordedResultsExtension extends SimulationExtension {
   private static final String REPLAY_DIFFERS = "replaying the log produced different results";
 
-  private final SimCluster cluster;
-  private final World world;
-  private final SimRandom random;
   private final SimNode node;
   private boolean reworded;
-  private boolean stopped;
   private boolean mayHaveLoggedAlone;
 
-  RewordedResultsExtension(Context run) {
-    cluster = run.cluster();
-    world = cluster.world();
-    random = world.random("reworded");
+  RewordedResultsExtension(SimRun run) {
+    super(run, "reworded");
     node = random.pick(cluster.nodes());
     reworded = random.coin() || cluster.isOperated();
     // An operator may leave one S3 replica alone, whose successors would need "admin accept".
     boolean applies =
         cluster.machines().size() >= 3
-            && !(cluster.isOperated()
-                && (cluster.bucket() != null || run.plan().has(SimFeature.SWITCH)));
-    run.workload().rewordResults(id -> applies && reworded && id.equals(node.machine()));
+            && !(cluster.isOperated() && (cluster.bucket() != null || plan.has(SimFeature.SWITCH)));
+    workload.profile().rewordResults(id -> applies && reworded && id.equals(node.machine()));
     if (applies) {
       cluster.oracle().allowDifferentSnapshots(); // The session table contains results.
       cluster.deployments().tolerateSuspensions(this::isDispute);
@@ -52,7 +42,7 @@ final class RewordedResultsExtension implements SimulationExtension {
       // A replica halts if its peers do not confirm a changed replay in time, and is restarted.
       cluster.settings().tolerateHalts(this::isChangedReplay);
       watchMembers();
-      scheduleDeployment();
+      repeat(() -> random.logBetween(2_000_000_000, 30_000_000_000L), this::deploy);
     }
   }
 
@@ -60,30 +50,25 @@ final class RewordedResultsExtension implements SimulationExtension {
     return (id.equals(node.id()) || mayHaveLoggedAlone) && reason.contains(REPLAY_DIFFERS);
   }
 
-  /** Until the states have been compared, no replica can tell a rewording from a divergence. */
+  /**
+   * Until the states have been compared, no replica can distinguish a rewording from a divergence.
+   */
   private boolean isDispute(NodeId id, String reason) {
     return (!cluster.isOperated() && isChangedReplay(id, reason))
         || (reason.contains("no majority agrees")
             && (id.equals(node.id()) || reason.contains("computed by " + node.id() + ",")));
   }
 
-  private void scheduleDeployment() {
-    world.after(random.logBetween(2_000_000_000, 30_000_000_000L), this::deploy);
-  }
-
   private void deploy() {
-    if (!stopped) {
-      countMismatches();
-      reworded = !reworded;
-      world.trace(TraceKind.FAULT, node.id().value(), null, "gets code with other results", 0);
-      node.shutDown(node::start);
-      scheduleDeployment();
-    }
+    countMismatches();
+    reworded = !reworded;
+    world.trace(TraceKind.FAULT, node.id().value(), "gets code with other results", 0);
+    node.shutDown(node::start);
   }
 
   /**
    * The only member of an S3 group logs its results when it shuts down. Members that join later
-   * cannot tell that they are not a changed program that replays the log of the original one.
+   * cannot rule out that they are a changed program that replays the log of the original one.
    */
   private void watchMembers() {
     Membership known = node.membership();
@@ -120,7 +105,7 @@ final class RewordedResultsExtension implements SimulationExtension {
 
   @Override
   public void stop() {
-    stopped = true;
+    super.stop();
     countMismatches();
   }
 }

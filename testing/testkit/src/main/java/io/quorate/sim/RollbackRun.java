@@ -9,8 +9,8 @@ import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.objectstore.SimBucket;
-import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.workload.RollbackClients;
+import io.quorate.sim.world.Participant;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
@@ -49,14 +49,14 @@ final class RollbackRun {
     this.group = newGroup();
   }
 
-  static SimulationExtension attach(SimulationExtension.Context run) {
-    return new SimulationExtension() {
+  static Participant attach(SimRun run) {
+    return new Participant() {
       @Override
       public void finish() {
-        World outer = run.cluster().world();
-        World world = new World(run.plan().seed(), 1_000_000, outer.trace());
+        World outer = run.world;
+        World world = new World(run.plan.seed(), 1_000_000, outer.trace());
         world.runUntil(outer.now());
-        new RollbackRun(run.plan(), run.backend().ordinarily(), world).run();
+        new RollbackRun(run.plan, run.backend.ordinarily(), world).run();
         world
             .coverage()
             .counts()
@@ -75,12 +75,11 @@ final class RollbackRun {
 
   private SimCluster newGroup() {
     ClusterOptions options = ClusterOptions.calm(plan.cluster().nodes());
-    SimCluster created = new SimCluster(world, options, backend, node -> clients.newStateMachine());
-    return created;
+    return new SimCluster(world, options, backend, node -> clients.newStateMachine());
   }
 
   private void run() {
-    world.trace(TraceKind.FAULT, "world", null, "a new group starts, to be rolled back", 0);
+    world.traceFault("a new group starts, to be rolled back");
     group.start();
     use();
     // A copy without a group id would become another group, which the clients rightly reject.
@@ -142,7 +141,7 @@ final class RollbackRun {
 
   private void rollBack(Copy copy) {
     group.nodes().forEach(SimNode::retire);
-    world.trace(TraceKind.FAULT, "world", null, "roll back to index " + copy.lastIndex, 0);
+    world.traceFault("roll back to index " + copy.lastIndex);
     group = newGroup();
     for (int i = 0; i < copy.disks.size(); i++) {
       group.nodes().get(i).disk().putBack(copy.disks.get(i));

@@ -9,11 +9,9 @@ import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimMachines;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.net.Link;
-import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.trace.TraceLog;
 import io.quorate.sim.workload.KvWorkload;
 import io.quorate.sim.workload.WorkloadOptions;
-import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.util.List;
 import java.util.Set;
@@ -25,62 +23,55 @@ import org.jspecify.annotations.Nullable;
  * most crashes, and has its own checks. Periods of congestion stand for thousands of further
  * groups.
  */
-final class SharedMachinesExtension implements SimulationExtension {
-  private static final long MILLI = 1_000_000;
+final class SharedMachinesExtension extends SimulationExtension {
   private static final long STEP_NANOS = 20 * MILLI;
 
-  private final SimCluster first;
   private final SimCluster second;
-  private final KvWorkload workload;
+  private final KvWorkload load;
   private final SimMachines machines;
-  private final World world;
-  private final SimRandom random;
   private final Set<NodeId> down = new TreeSet<>();
-  private boolean stopped;
 
-  SharedMachinesExtension(Context run) {
-    first = run.cluster();
-    world = first.world();
-    random = world.random("groups");
-    World own = new World(random.nextLong(), SimRun.eventsMax(run.plan()), new TraceLog(false));
-    workload = new KvWorkload(own, WorkloadOptions.CALM.withClients(1));
+  SharedMachinesExtension(SimRun run) {
+    super(run, "groups");
+
+    World own = new World(random.nextLong(), SimRun.eventsMax(plan), new TraceLog(false));
+    load = new KvWorkload(own, WorkloadOptions.CALM.withClients(1));
     // The run's own backend may hold the state of its invariants.
-    String name = run.backend().name();
+    String name = run.backend.name();
     SimBackend backend =
-        Simulation.BUILT_IN.contains(name) ? Backends.simulated(name) : run.backend();
+        Simulation.BUILT_IN.contains(name) ? Backends.simulated(name) : run.backend;
     second =
         new SimCluster(
             own,
-            ClusterOptions.calm(first.machines().size()),
+            ClusterOptions.calm(cluster.machines().size()),
             backend.ordinarily(),
-            workload::stateMachine);
-    workload.connect(second);
-    machines = new SimMachines(List.of(first, second));
+            load::stateMachine);
+    load.connect(second);
+    machines = new SimMachines(List.of(cluster, second));
     second.start();
-    workload.start();
-    world.after(STEP_NANOS, this::step);
+    load.start();
+    world.every(STEP_NANOS, this::step);
   }
 
   private void step() {
     for (NodeId machine : second.members()) {
-      copyProcessState(first.node(machine), second.node(machine));
+      copyProcessState(cluster.node(machine), second.node(machine));
       for (NodeId peer : second.members()) {
         copyLinkState(
-            first.network().link(machine.value(), peer.value()),
+            cluster.network().link(machine.value(), peer.value()),
             second.network().link(machine.value(), peer.value()));
       }
     }
-    workload.profile().setQuiet(!random.chance(0.01));
+    load.profile().setQuiet(!random.chance(0.01));
     if (!stopped && random.chance(0.004)) {
       boolean congested = random.coin();
-      world.trace(TraceKind.FAULT, "world", null, congested ? "congestion" : "no congestion", 0);
+      world.traceFault(congested ? "congestion" : "no congestion");
       machines.setCongested(congested);
       if (congested) {
         world.coverage().hit("groups.congested");
         machines.reserveWakeUps(random.below(400));
       }
     }
-    world.after(STEP_NANOS, this::step);
   }
 
   private void copyProcessState(SimNode from, SimNode to) {
@@ -111,22 +102,22 @@ final class SharedMachinesExtension implements SimulationExtension {
 
   @Override
   public void stop() {
-    stopped = true;
+    super.stop();
     machines.setCongested(false);
-    workload.stop();
-    workload.startLivenessCheck();
+    load.stop();
+    load.startLivenessCheck();
   }
 
   @Override
   public @Nullable String describePendingWork() {
-    return workload.hasRecovered() && workload.inFlight() == 0
+    return load.hasRecovered() && load.inFlight() == 0
         ? null
         : "the second group on the machines cannot commit a command";
   }
 
   @Override
   public void finish() {
-    workload.checkAll();
+    load.finish();
     if (second.world().failure() != null) {
       world.fail("group 1: " + second.world().failure());
     }

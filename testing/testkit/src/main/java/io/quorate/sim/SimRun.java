@@ -12,6 +12,7 @@ import io.quorate.sim.fault.FaultInjector;
 import io.quorate.sim.operator.OperatorRun;
 import io.quorate.sim.trace.TraceLog;
 import io.quorate.sim.workload.SimWorkload;
+import io.quorate.sim.world.Participants;
 import io.quorate.sim.world.SimulatedCrash;
 import io.quorate.sim.world.Violation;
 import io.quorate.sim.world.World;
@@ -34,13 +35,24 @@ final class SimRun {
   /** Keep-alives of sessions with a shorter expiry would keep the group awake. */
   private static final Duration SLEEPING_SESSION_EXPIRY = Duration.ofHours(1);
 
+  /** Creates a workload that is not yet connected to a cluster. */
+  interface WorkloadFactory {
+    SimWorkload create(World world, SimPlan plan);
+  }
+
+  final SimBackend backend;
+  final SimPlan plan;
+  final World world;
+  final SimCluster cluster;
+  final SimWorkload workload;
+  final FaultInjector injector;
+
+  /**
+   * The participants that features add. They stop with the faults, and thus before the workload.
+   */
+  final Participants extensions = new Participants();
+
   private final SimPlan given;
-  private final SimPlan plan;
-  private final World world;
-  private final SimCluster cluster;
-  private final SimWorkload workload;
-  private final FaultInjector injector;
-  private final SimulationExtension extension;
   private final String reproduceCommand;
   private boolean faultsEnded;
 
@@ -48,28 +60,23 @@ final class SimRun {
       SimBackend backend,
       SimPlan given,
       boolean capture,
-      SimWorkload.Factory workloadFactory,
-      SimulationExtension.Factory extensionFactory,
+      WorkloadFactory workloadFactory,
       String reproduceCommand) {
+    this.backend = backend;
     this.given = given;
     this.plan = withFeatureOptions(given);
     this.reproduceCommand = reproduceCommand;
     world = new World(plan.seed(), eventsMax(plan), new TraceLog(capture));
-    workload = workloadFactory.create(world, plan.workload());
+    workload = workloadFactory.create(world, plan);
     cluster =
         new SimCluster(
             world,
             plan.has(SimFeature.OPERATOR)
                 ? plan.cluster().withNodes(0).withSessionLimits(SessionLimits.DEFAULT)
                 : plan.cluster(),
-            configureBackend(backend),
+            configureBackend(),
             workload::stateMachine);
-    extensionFactory.prepare(plan, cluster);
-    workload.connect(cluster);
     injector = new FaultInjector(world, cluster, workload);
-    extension =
-        extensionFactory.attach(
-            new SimulationExtension.Context(plan, backend, cluster, workload, injector));
   }
 
   static long eventsMax(SimPlan plan) {
@@ -89,7 +96,7 @@ final class SimRun {
         : plan;
   }
 
-  private SimBackend configureBackend(SimBackend backend) {
+  private SimBackend configureBackend() {
     boolean calm = plan.source().equals(SimPlan.CALM) || plan.has(SimFeature.DEFAULTS);
     if (backend.create() instanceof ConfigurableBackendFactory<?> configurable) {
       return calm
@@ -104,30 +111,33 @@ final class SimRun {
     return cluster.node(node).clock().now().monotonicNanos();
   }
 
+  /** Runs the plan, once the workload is connected. */
   SimResult run() {
-    try (extension) {
+    try (workload;
+        extensions) {
       cluster.start();
       workload.start();
       injector.plan(plan.faults());
-      extension.drive(this::endFaults);
+      extensions.start();
+      workload.drive(this::endFaults);
       world.runUntil(plan.timeNanos());
       // Skip the liveness check after a failure, so that the failure is the last event in the
       // trace.
       if (world.failure() == null) {
         endFaults();
-        extension.beforeRecovery();
+        extensions.beforeRecovery();
       }
       if (world.failure() == null) {
-        new RecoveryCheck(world, cluster, workload, extension).run(plan.proofNanos());
+        new RecoveryCheck(this).run(plan.proofNanos());
       }
       if (world.failure() == null) {
-        workload.checkAll();
+        workload.finish();
       }
       if (world.failure() == null && workload.applied() == 0 && plan.workload().clients() > 0) {
         world.fail(Violation.Kind.NO_PROGRESS, "no command was committed during the entire run");
       }
       if (world.failure() == null) {
-        extension.finish();
+        extensions.finish();
       }
     } catch (RuntimeException | SimulatedCrash bug) {
       String place =
@@ -145,7 +155,7 @@ final class SimRun {
     if (!faultsEnded) {
       faultsEnded = true;
       injector.stop();
-      extension.stop();
+      extensions.stop();
     }
   }
 

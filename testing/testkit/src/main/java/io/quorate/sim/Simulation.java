@@ -17,7 +17,6 @@ import io.quorate.sim.machine.ValueFormatters;
 import io.quorate.sim.operator.OperatorRun;
 import io.quorate.sim.rule.Rule;
 import io.quorate.sim.workload.KvWorkload;
-import io.quorate.sim.workload.SimWorkload;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -57,7 +56,7 @@ public final class Simulation {
     int nodes; // 0 for a random size
     @Nullable FeatureSelection features;
     @Nullable String command;
-    SimWorkload.@Nullable Factory workloadFactory; // null for the simulator's own state machine
+    SimRun.@Nullable WorkloadFactory workloadFactory; // null for the simulator's own state machine
 
     Options copy() {
       Options copy = new Options();
@@ -211,12 +210,9 @@ public final class Simulation {
    */
   public <M extends StateMachine> MachineSimulation<M, byte[], byte[]> machine(
       Supplier<? extends M> factory) {
-    return new MachineSimulation<>(
-        this,
+    return test(
         new StateMachineTestConfig<M, byte[], byte[]>(
-            factory, bytes -> bytes, bytes -> bytes, ValueFormatters.BYTES),
-        options.seed,
-        options.seed);
+            factory, bytes -> bytes, bytes -> bytes, ValueFormatters.BYTES));
   }
 
   /** Like {@link #machine(Supplier)}, with a factory that the audit can call in other JVMs. */
@@ -234,15 +230,10 @@ public final class Simulation {
   public <M extends TypedStateMachine<C, R, Q>, C, R, Q> MachineSimulation<M, C, Q> typed(
       Supplier<? extends M> factory) {
     M sample = factory.get();
-    return new MachineSimulation<>(
-        this,
+    var formatters = ValueFormatters.typed(sample.commands(), sample.results(), sample.queries());
+    return test(
         new StateMachineTestConfig<M, C, Q>(
-            factory,
-            sample.commands()::encode,
-            sample.queries()::encode,
-            ValueFormatters.typed(sample.commands(), sample.results(), sample.queries())),
-        options.seed,
-        options.seed);
+            factory, sample.commands()::encode, sample.queries()::encode, formatters));
   }
 
   /** Like {@link #typed(Supplier)}, with a factory that the audit can call in other JVMs. */
@@ -251,8 +242,13 @@ public final class Simulation {
     return this.<M, C, R, Q>typed((Supplier<? extends M>) factory);
   }
 
+  private <M extends StateMachine, C, Q> MachineSimulation<M, C, Q> test(
+      StateMachineTestConfig<M, C, Q> config) {
+    return new MachineSimulation<>(this, config).seeds(options.seed, options.seed);
+  }
+
   /** Returns a copy with the given workload. */
-  Simulation workloadFactory(SimWorkload.Factory other) {
+  Simulation workloadFactory(SimRun.WorkloadFactory other) {
     return with(copy -> copy.workloadFactory = other);
   }
 
@@ -386,32 +382,39 @@ public final class Simulation {
 
   /** Runs a plan derived from this simulation's plan, such as a minimized one. */
   public SimResult run(SimPlan plan) {
-    if (plan.has(SimFeature.OPERATOR)) {
-      if (plan.has(SimFeature.SWITCH)) {
-        BUILT_IN.forEach(Backends::plugin); // Throws if one is not on the class path.
-      }
-      SimWorkload.Factory user = options.workloadFactory;
-      return workloadFactory((world, workload) ->
-              new OperatorRun(
-                  plan.cluster().nodes(),
-                  plan.faults(),
-                  plan.timeNanos(),
-                  plan.has(SimFeature.SWITCH),
-                  user == null
-                      ? null
-                      : (StateMachineWorkload<?, ?, ?>) user.create(world, workload)))
-          .run(plan, FeatureExtensions.FACTORY);
-    }
-    return run(withSwitches(plan), FeatureExtensions.FACTORY);
+    return prepare(plan).run();
   }
 
-  private SimResult run(SimPlan plan, SimulationExtension.Factory extensions) {
-    SimWorkload.Factory workloadFactory = options.workloadFactory;
-    if (workloadFactory == null) {
-      workloadFactory = (world, workload) -> new KvWorkload(world, workload, options.audit);
+  /** Returns a run with all features of a plan, which has not started yet. */
+  SimRun prepare(SimPlan plan) {
+    SimRun.WorkloadFactory user = options.workloadFactory;
+    if (user != null && plan.has(SimFeature.REWORDED)) {
+      throw new IllegalArgumentException(
+          "the feature \"reworded\" needs the simulator's own state machine. Remove it");
     }
-    return new SimRun(backend, plan, options.capture, workloadFactory, extensions, reproduce())
-        .run();
+    if (!plan.has(SimFeature.OPERATOR)) {
+      return FeatureExtensions.attach(newRun(withSwitches(plan)));
+    }
+    boolean switches = plan.has(SimFeature.SWITCH);
+    if (switches) {
+      BUILT_IN.forEach(Backends::plugin); // Throws if one is not on the class path.
+    }
+    SimRun.WorkloadFactory operator =
+        (world, given) -> {
+          var beside =
+              user == null ? null : (StateMachineWorkload<?, ?, ?>) user.create(world, given);
+          return new OperatorRun(
+              world, plan.cluster().nodes(), plan.faults(), plan.timeNanos(), switches, beside);
+        };
+    return FeatureExtensions.attach(workloadFactory(operator).newRun(plan));
+  }
+
+  private SimRun newRun(SimPlan plan) {
+    SimRun.WorkloadFactory workloadFactory = options.workloadFactory;
+    if (workloadFactory == null) {
+      workloadFactory = (world, given) -> new KvWorkload(world, given.workload(), options.audit);
+    }
+    return new SimRun(backend, plan, options.capture, workloadFactory, reproduce());
   }
 
   /** Runs the given fault schedule instead of a random one. */
@@ -430,7 +433,9 @@ public final class Simulation {
       throw new IllegalArgumentException(
           "features are not supported here. Remove the \"features\" line, or use 'quorate sim'");
     }
-    return run(plan, context -> SimulationExtension.NONE);
+    SimRun run = newRun(plan);
+    run.workload.connect(run.cluster);
+    return run.run();
   }
 
   /** A custom backend on an object store need not discover members that the configuration omits. */

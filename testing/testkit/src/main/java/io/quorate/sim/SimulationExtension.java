@@ -2,38 +2,50 @@
 
 package io.quorate.sim;
 
-import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimCluster;
-import io.quorate.sim.fault.FaultInjector;
 import io.quorate.sim.workload.SimWorkload;
+import io.quorate.sim.world.Participant;
+import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.Violation;
 import io.quorate.sim.world.World;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The implementation of a {@link SimFeature} in one run. */
-interface SimulationExtension extends AutoCloseable {
-  /** An extension that does nothing. */
-  SimulationExtension NONE = new SimulationExtension() {};
+abstract class SimulationExtension implements Participant {
+  static final long MILLI = 1_000_000;
 
-  /** The parts of a run that has not started yet. */
-  record Context(
-      SimPlan plan,
-      SimBackend backend,
-      SimCluster cluster,
-      SimWorkload workload,
-      FaultInjector injector) {}
+  final SimPlan plan;
+  final World world;
+  final SimCluster cluster;
+  final SimWorkload workload;
+  final SimRandom random;
 
-  /** Attaches an extension to a cluster that has not started yet. */
-  interface Factory {
-    SimulationExtension attach(Context run);
+  /** Whether the fault phase has ended. */
+  boolean stopped;
 
-    /** Called first, before the workload creates its clients. */
-    default void prepare(SimPlan plan, SimCluster cluster) {}
+  /** Attaches to a run that has not started yet, with a random stream of the given name. */
+  SimulationExtension(SimRun run, String stream) {
+    plan = run.plan;
+    world = run.world;
+    cluster = run.cluster;
+    workload = run.workload;
+    random = world.random(stream);
+  }
+
+  @Override
+  public void stop() {
+    stopped = true;
+  }
+
+  /** Runs an action after each of the delays, until the fault phase ends. */
+  final void repeat(LongSupplier delayNanos, Runnable action) {
+    world.repeatUntil(() -> stopped, delayNanos, action);
   }
 
   /** Runs until no problem is left, or fails the run with the problem after the timeout. */
-  static void await(World world, long timeoutNanos, Supplier<@Nullable String> problem) {
+  final void await(long timeoutNanos, Supplier<@Nullable String> problem) {
     long deadlineNanos = world.now() + timeoutNanos;
     for (String left = problem.get();
         left != null && world.failure() == null;
@@ -42,31 +54,7 @@ interface SimulationExtension extends AutoCloseable {
         world.fail(
             Violation.Kind.NO_PROGRESS, left + " within " + timeoutNanos / 1_000_000_000 + " s");
       }
-      world.runUntil(world.now() + 100_000_000);
+      world.runUntil(world.now() + 100 * MILLI);
     }
   }
-
-  /**
-   * Runs the fault phase, for an extension that blocks in virtual time.
-   *
-   * @param endFaults must be called at the end of that phase, if this method has not returned
-   */
-  default void drive(Runnable endFaults) {}
-
-  /** Called at the end of the fault phase. */
-  default void stop() {}
-
-  /** Called after all extensions have stopped. It may run the simulation. */
-  default void beforeRecovery() {}
-
-  /** Describes work that must complete for the liveness check to pass, or returns null. */
-  default @Nullable String describePendingWork() {
-    return null;
-  }
-
-  /** Called after all other checks have passed. */
-  default void finish() {}
-
-  @Override
-  default void close() {}
 }

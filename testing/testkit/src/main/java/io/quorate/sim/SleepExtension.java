@@ -6,21 +6,18 @@ import io.quorate.api.Role;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaStatus;
-import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimMachines;
 import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.fault.Fault;
 import io.quorate.sim.fault.FaultKind;
 import io.quorate.sim.fault.HealthyQuorum;
 import io.quorate.sim.workload.KvWorkload;
 import io.quorate.sim.workload.LoadProfile;
-import io.quorate.sim.world.SimRandom;
-import io.quorate.sim.world.World;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Interrupts the load with quiet periods, in which the group can sleep. */
-final class SleepExtension implements SimulationExtension {
-  private static final long MILLI = 1_000_000;
+final class SleepExtension extends SimulationExtension {
   private static final long SAMPLE_NANOS = 250 * MILLI;
   private static final long TIMEOUT_NANOS = 120_000 * MILLI;
 
@@ -29,30 +26,23 @@ final class SleepExtension implements SimulationExtension {
 
   private final boolean mustSleep;
   private final long lastRollbackNanos;
-  private final SimCluster cluster;
-  private final World world;
-  private final SimRandom random;
   private final LoadProfile profile;
   private long periodEndNanos;
-  private boolean stopped;
 
-  SleepExtension(Context run) {
-    SimPlan plan = run.plan();
+  SleepExtension(SimRun run) {
+    super(run, "sleep");
     mustSleep =
         plan.has(SimFeature.DEFAULTS)
             && !plan.has(SimFeature.SWITCH)
             && plan.quorum() == 0
-            && run.workload() instanceof KvWorkload;
+            && workload instanceof KvWorkload;
     lastRollbackNanos =
         plan.faults().stream()
             .filter(fault -> fault.kind() == FaultKind.ROLL_BACK)
-            .mapToLong(fault -> fault.atNanos() + fault.forNanos())
+            .mapToLong(Fault::endNanos)
             .max()
             .orElse(0);
-    cluster = run.cluster();
-    world = cluster.world();
-    random = world.random("sleep");
-    profile = run.workload().profile();
+    profile = workload.profile();
     if (!plan.has(SimFeature.GROUPS)) {
       new SimMachines(List.of(cluster));
     }
@@ -85,7 +75,7 @@ final class SleepExtension implements SimulationExtension {
 
   @Override
   public void stop() {
-    stopped = true;
+    super.stop();
     profile.setQuiet(false);
   }
 
@@ -98,9 +88,8 @@ final class SleepExtension implements SimulationExtension {
       if (world.now() <= lastRollbackNanos) {
         world.runUntil(lastRollbackNanos + SAMPLE_NANOS);
       }
-      SimulationExtension.await(world, TIMEOUT_NANOS, this::describeRecoveringReplica);
-      SimulationExtension.await(
-          world, TIMEOUT_NANOS, () -> isLeaderAsleep() ? null : "the idle group does not sleep");
+      await(TIMEOUT_NANOS, this::describeRecoveringReplica);
+      await(TIMEOUT_NANOS, () -> isLeaderAsleep() ? null : "the idle group does not sleep");
       checkFailover();
     }
   }
@@ -116,8 +105,7 @@ final class SleepExtension implements SimulationExtension {
         && members.quorumHolds(id -> !id.equals(leader.id()) && canVote(cluster.node(id)))) {
       world.coverage().hit("sleep.failover");
       leader.crash();
-      SimulationExtension.await(
-          world,
+      await(
           FAILOVER_NANOS,
           () -> cluster.leader() != null ? null : "the sleeping group elects no new leader");
       leader.start();

@@ -25,7 +25,6 @@ import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.s3.protocol.log.HardState;
 import io.quorate.sim.cluster.NodeLocation;
-import io.quorate.sim.cluster.SimAddresses;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.objectstore.Hold;
 import io.quorate.sim.objectstore.SimBucket;
@@ -222,7 +221,7 @@ public class BackendSwitchScenariosTest extends BackendSwitchScenarioFixture {
       leader.order(new AdminCommand.ChangeMembers(request));
       s.run(Duration.ofSeconds(1));
 
-      assertThat(NodeLocation.of(leader).known())
+      assertThat(leader.location().known())
           .as("the leader's addresses")
           .containsEntry(moved, address);
     }
@@ -234,7 +233,7 @@ public class BackendSwitchScenariosTest extends BackendSwitchScenarioFixture {
     switchTo("raft");
     SimNode moved = s.follower(1);
     NodeId peer = s.leader().id();
-    NodeLocation location = NodeLocation.of(moved);
+    NodeLocation location = moved.location();
     location.relist(peer, "outdated:1");
 
     location.moveTo("10.0.9.9:1", "10.0.9.9");
@@ -259,9 +258,9 @@ public class BackendSwitchScenariosTest extends BackendSwitchScenarioFixture {
 
   private void moveAndEditFiles(Iterable<SimNode> moved) {
     for (SimNode node : moved) {
-      String ip = SimAddresses.of(s.cluster()).newIp();
-      NodeLocation.of(node).moveTo(ip + ":1", ip);
-      s.cluster().nodes().forEach(other -> NodeLocation.of(other).relist(node.id(), ip + ":1"));
+      String ip = s.cluster().addresses().newIp();
+      node.location().moveTo(ip + ":1", ip);
+      s.cluster().nodes().forEach(other -> other.location().relist(node.id(), ip + ":1"));
     }
     moved.forEach(s::restart);
   }
@@ -276,7 +275,7 @@ public class BackendSwitchScenariosTest extends BackendSwitchScenarioFixture {
     s.puts(1, 3, 0);
     s.happens("snapshot " + source.id());
     s.run(Duration.ofSeconds(1));
-    NodeLocation.of(moved).moveTo("10.0.9.9:1", "10.0.9.9");
+    moved.location().moveTo("10.0.9.9:1", "10.0.9.9");
     s.restart(late);
     awaitGeneration(late, 1);
 
@@ -392,7 +391,7 @@ public class BackendSwitchScenariosTest extends BackendSwitchScenarioFixture {
       awaitGeneration(wiped, 1);
       s.happens("lose-disk " + spared.id());
 
-      assertThat(wiped.isRejoiningAfterWipe()).as("the empty voter waits").isTrue();
+      assertThat(wiped.data().isRejoiningAfterWipe()).as("the empty voter waits").isTrue();
       assertThat(s.count("fault.spared a disk")).isEqualTo(2);
       s.puts(2, 3, 0);
       s.check();

@@ -13,7 +13,6 @@ import io.quorate.sim.Backends;
 import io.quorate.sim.SimResult;
 import io.quorate.sim.SimScript;
 import io.quorate.sim.Simulation;
-import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.SimClients;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.scenario.Scenario;
@@ -89,9 +88,9 @@ public class LivenessScenariosTest {
       s.restart(leader);
       s.run(Duration.ofMillis(100));
 
-      assertThat(NodeLocation.of(leader).known())
+      assertThat(leader.location().known())
           .as("the addresses on " + backend)
-          .containsEntry(moved.id(), NodeLocation.of(moved).address());
+          .containsEntry(moved.id(), moved.location().address());
     }
   }
 
@@ -128,7 +127,7 @@ public class LivenessScenariosTest {
       s.run(Duration.ofSeconds(1));
     }
     SimNode empty = s.node(2);
-    Map<NodeId, String> configured = Map.of(empty.id(), NodeLocation.of(empty).address());
+    Map<NodeId, String> configured = Map.of(empty.id(), empty.location().address());
     LogClient client = SimClients.remote(s.cluster(), "c9", ClientOptions.DEFAULT, configured);
     s.until(client.openSession()::isDone, Duration.ofSeconds(5), "the client finds the leader");
 
@@ -152,7 +151,7 @@ public class LivenessScenariosTest {
       s.run(Duration.ofSeconds(1));
     }
     SimNode outdated = s.node(2);
-    Map<NodeId, String> configured = Map.of(outdated.id(), NodeLocation.of(outdated).address());
+    Map<NodeId, String> configured = Map.of(outdated.id(), outdated.location().address());
     LogClient client = SimClients.remote(s.cluster(), "c9", ClientOptions.DEFAULT, configured);
     s.until(client.openSession()::isDone, Duration.ofSeconds(5), "the client finds the leader");
 

@@ -162,7 +162,7 @@ class OverloadSimulationTest {
 
   @Test
   void slowStoreIsNoOverload() {
-    var store = new StoreOptions(600_000_000, 10_000_000, 0, 0, 0, 1000, false);
+    var store = new StoreOptions(600_000_000, 10_000_000, 0, 0, 0, 1000);
     var group =
         new SlowGroup(
             S3SimBackends.with(S3Config.defaults().with("")),

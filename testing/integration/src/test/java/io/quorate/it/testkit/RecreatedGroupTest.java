@@ -15,6 +15,7 @@ import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.sim.Backends;
 import io.quorate.sim.cluster.ClusterOptions;
+import io.quorate.sim.cluster.SimClients;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.contract.ContractTestStateMachine;
@@ -31,7 +32,7 @@ public class RecreatedGroupTest {
   private final World world = new World(1, 1_000_000, new TraceLog(false));
   private SimCluster group = newGroup();
   private final LogClient watcher =
-      SimCluster.clientOf(() -> group, "watcher", ClientOptions.DEFAULT);
+      SimClients.following(() -> group, "watcher", ClientOptions.DEFAULT);
   private Watch watch = watcher.watch(1);
   private final List<String> seen = new ArrayList<>();
 
@@ -93,7 +94,7 @@ public class RecreatedGroupTest {
     assertThat(waiting.exceptionNow()).hasMessageContaining("unrelated group");
     assertThat(watcher.submit(new byte[1]).exceptionNow()).isInstanceOf(Closed.class);
     seen.clear();
-    watch = SimCluster.clientOf(() -> group, "again", ClientOptions.DEFAULT).watch(1);
+    watch = SimClients.following(() -> group, "again", ClientOptions.DEFAULT).watch(1);
     publish("y");
     assertThat(seen).containsExactly("x", "y");
   }

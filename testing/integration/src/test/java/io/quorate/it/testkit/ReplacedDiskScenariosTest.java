@@ -302,7 +302,7 @@ final class ReplacedDiskScenariosTest extends BackendSwitchScenarioFixture {
       wiped.forEach(node -> startWithJoin(s.cluster(), node, s.cluster().members(), groupId));
       s.run(TIMEOUT);
 
-      assertThat(wiped).allMatch(SimNode::isRejoiningAfterWipe);
+      assertThat(wiped).allMatch(node -> node.data().isRejoiningAfterWipe());
       assertThat(s.cluster().leader()).isNull();
     }
   }

@@ -35,11 +35,11 @@ class ServingScenariosTest {
     s.happens("replace " + replaced + " n4");
     s.run(ofSeconds(20));
     SimNode joiner = s.cluster().node(N4);
-    assertThat(joiner.isStateMachineHeld()).as("restoring").isTrue();
+    assertThat(joiner.scheduler().isApplyHeld()).as("restoring").isTrue();
     assertThat(joiner.disk().lastSlot()).isEqualTo(s.leader().commitSlot());
     assertThat(members(s).voters()).contains(replaced).doesNotContain(N4);
 
-    joiner.holdStateMachine(0);
+    joiner.scheduler().holdApply(0);
     s.until(() -> !members(s).has(replaced), ofSeconds(1), "the replacement completes");
     assertThat(members(s).voters()).contains(N4);
   }
@@ -79,7 +79,7 @@ class ServingScenariosTest {
       }
       s.run(ofSeconds(8));
     }
-    slow.holdStateMachine(0);
+    slow.scheduler().holdApply(0);
     s.check();
   }
 
@@ -100,7 +100,7 @@ class ServingScenariosTest {
     s.restart(other);
     s.untilAnotherLeads(ofSeconds(10), old, slow);
     s.puts(1, 1, 0);
-    slow.holdStateMachine(0);
+    slow.scheduler().holdApply(0);
     s.check();
   }
 
@@ -120,7 +120,7 @@ class ServingScenariosTest {
     s.run(ofSeconds(5));
     assertThat(requireNonNull(leader.status()).epoch()).isEqualTo(epoch);
 
-    slow.holdStateMachine(0);
+    slow.scheduler().holdApply(0);
     s.run(ofSeconds(1));
     assertThat(requireNonNull(slow.report()).health()).isEqualTo("ok");
     leader.order(new AdminCommand.TransferLeadership(slow.id()));
@@ -198,7 +198,7 @@ class ServingScenariosTest {
     s.crash(slow);
     compactLogs(s);
     s.restart(slow);
-    s.until(slow::isStateMachineHeld, ofSeconds(10), "the restore begins");
+    s.until(slow.scheduler()::isApplyHeld, ofSeconds(10), "the restore begins");
     s.run(ofSeconds(8));
     return slow;
   }
@@ -209,7 +209,7 @@ class ServingScenariosTest {
       s.cluster().nodes().forEach(node -> node.order(new AdminCommand.TakeSnapshot()));
       s.run(ofSeconds(5));
     }
-    s.cluster().settings().observeRestores(node -> node.holdStateMachine(Long.MAX_VALUE));
+    s.cluster().settings().observeRestores(node -> node.scheduler().holdApply(Long.MAX_VALUE));
   }
 
   private static Configuration members(Scenario s) {

@@ -18,6 +18,7 @@ import io.quorate.core.session.SessionLimits;
 import io.quorate.core.snapshot.SnapshotInput;
 import io.quorate.s3.inspect.BucketScanner;
 import io.quorate.s3.layout.ObjectKeys;
+import io.quorate.sim.workload.LoadProfile;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
@@ -35,7 +36,7 @@ record DamagedBucket(OperatorFixture group) {
     assertThat(fleet.cluster().objectStore().get(root)).isNotNull();
     fleet.cluster().objectStore().plant(root, null);
 
-    var tools = new RecoveryTools(fleet, group.random);
+    var tools = group.tools;
     var scanner = new BucketScanner(new BlockingStore(tools, tools.openStore()), prefix, name);
     var remains = new LogRemains();
     scanner.scan(remains);
@@ -43,7 +44,8 @@ record DamagedBucket(OperatorFixture group) {
     var applier =
         new Applier(
             name,
-            group.newStateMachine(group.inventory.intact().getFirst().machine()),
+            new WriteList(
+                fleet.cluster(), group.members().getFirst().machine(), new LoadProfile(), false, 1),
             SessionLimits.DEFAULT);
     plan.replay(applier, 1, plan::openSnapshot, scanner);
 

@@ -6,14 +6,12 @@ import static io.quorate.sim.operator.Replicas.snapshots;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.quorate.api.NodeId;
 import io.quorate.api.watch.Event;
 import io.quorate.api.watch.Watch;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.sim.cluster.SimClients;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.workload.LoadProfile;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,9 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Takes a snapshot as soon as a new group has activated its state machine version. */
 final class FirstSnapshotTest extends OperatorFixture {
-  @Override
-  WriteList newStateMachine(NodeId machine) {
-    return new WriteList(fleet.cluster(), machine, new LoadProfile(), false, 2);
+  FirstSnapshotTest() {
+    super(/* seed= */ 1, /* codeVersion= */ 2);
   }
 
   @Test
@@ -34,7 +31,7 @@ final class FirstSnapshotTest extends OperatorFixture {
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos"})
   void keepsTheEventOfTheUpgrade(String backend) throws InterruptedException {
-    fleet.world().after(0, this::requestFirstSnapshot);
+    world.after(0, this::requestFirstSnapshot);
     SimNode only = create(backend);
     assertThat(snapshots(only).list()).isNotEmpty();
     fleet.stop(only);
@@ -55,12 +52,12 @@ final class FirstSnapshotTest extends OperatorFixture {
   }
 
   private void requestFirstSnapshot() {
-    SimNode only = inventory.intact().getFirst();
+    SimNode only = members().getFirst();
     if (snapshots(only).list().isEmpty()) {
       if (!Replicas.writes(only).isEmpty()) {
         AdminClient.send(only, new AdminCommand.TakeSnapshot());
       }
-      fleet.world().after(Fleet.MILLI / 20, this::requestFirstSnapshot);
+      world.after(Fleet.MILLI / 20, this::requestFirstSnapshot);
     }
   }
 }

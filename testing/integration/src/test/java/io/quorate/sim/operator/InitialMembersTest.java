@@ -10,6 +10,7 @@ import io.quorate.core.protocol.AdminCommand;
 import io.quorate.sim.cluster.SimNode;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,7 +21,7 @@ final class InitialMembersTest extends OperatorFixture {
   void groupIsCreatedOnlyWhenAllFilesAgree() {
     ConfigFile file = provision("raft", "n1", "n2", "n3");
     SimNode wrong = fleet.provision(NodeId.of("n3"), "host-n3", withFourthVoter(file));
-    List<SimNode> right = inventory.intact().subList(0, 2);
+    List<SimNode> right = members().subList(0, 2);
     right.forEach(fleet::start);
     fleet.start(wrong);
     admin.sleep(5 * Fleet.SECOND);
@@ -28,14 +29,14 @@ final class InitialMembersTest extends OperatorFixture {
     assertThat(right.getFirst().membership().waitReason())
         .as("the reason to wait")
         .contains("n3 lists the members");
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
   }
 
   @Test
   void emptyMajorityDoesNotCreateASecondGroup() {
     provision("raft", "n1", "n2", "n3");
-    admin.awaitCaughtUp(inventory.intact());
-    List<SimNode> originals = inventory.intact();
+    admin.awaitCaughtUp(members());
+    List<SimNode> originals = members();
     originals.forEach(fleet::stop);
     List<SimNode> empty = originals.stream().limit(2).map(this::substitute).toList();
 
@@ -49,9 +50,8 @@ final class InitialMembersTest extends OperatorFixture {
   @ValueSource(strings = {"raft", "vsr", "paxos"})
   void replacementTakesItsVotersFromTheGroup(String backend) {
     ConfigFile file = provision(backend, "n1", "n2", "n3", "n4", "n5");
-    admin.awaitCaughtUp(inventory.intact());
-    SimNode lost =
-        inventory.intact().stream().filter(each -> !each.isLeader()).findFirst().orElseThrow();
+    admin.awaitCaughtUp(members());
+    SimNode lost = members().stream().filter(each -> !each.isLeader()).findFirst().orElseThrow();
     var fewer = new TreeMap<>(file.members().headMap(NodeId.of("n5")));
     SimNode wrong =
         fleet.provision(
@@ -71,16 +71,15 @@ final class InitialMembersTest extends OperatorFixture {
   @Test
   void replicaThatWasRestoredWithDifferentVotersIsRejected() throws Exception {
     RecoveryTools.Backup backup = admin.backUp(create("vsr"));
-    inventory.intact().forEach(fleet::stop);
+    members().forEach(fleet::stop);
     ConfigFile file = provision("vsr", "n1", "n2", "n3");
-    List<SimNode> right = inventory.intact().subList(0, 2);
-    SimNode wrong = inventory.intact().getLast();
+    List<SimNode> right = members().subList(0, 2);
+    SimNode wrong = members().getLast();
     fleet.setFile(wrong, withFourthVoter(file));
-    var tools = new RecoveryTools(fleet, random);
     tools.restore(backup, right);
     tools.restore(backup, List.of(wrong));
 
-    inventory.intact().forEach(fleet::start);
+    members().forEach(fleet::start);
     admin.sleep(10 * Fleet.SECOND);
 
     assertThat(right).anyMatch(SimNode::isLeader);
@@ -93,10 +92,10 @@ final class InitialMembersTest extends OperatorFixture {
     create("vsr");
     SimNode second = add("n2", "b");
     SimNode third = add("n3", "c");
-    admin.switchBackend(fleet.backends().newDefaultSpec(backend), inventory.intact());
+    switchBackend(backend, members());
     add("n4", "d");
     SimNode fifth = add("n5", "e");
-    inventory.intact().forEach(admin::backUp);
+    members().forEach(admin::backUp);
     fleet.stop(fifth);
     SimNode recovered = loseDisk(third);
     fleet
@@ -113,13 +112,8 @@ final class InitialMembersTest extends OperatorFixture {
   }
 
   private ConfigFile provision(String backend, String... names) {
-    inventory.backend = fleet.backends().newDefaultSpec(backend);
-    inventory.beginHistory();
-    for (String name : names) {
-      inventory.members.put(NodeId.of(name), joining(name, "host-" + name));
-    }
-    ConfigFile file = inventory.currentFile();
-    inventory.intact().forEach(machine -> fleet.setFile(machine, file));
-    return file;
+    inventory.selectBackend(backend);
+    provisionGroup(Stream.of(names).map(NodeId::of).toList(), name -> "host-" + name);
+    return inventory.currentFile();
   }
 }

@@ -20,7 +20,7 @@ final class LeftoverGroupTest extends OperatorFixture {
   }
 
   private void runFor(int seconds) {
-    fleet.world().runUntil(fleet.world().now() + seconds * Fleet.SECOND);
+    world.runUntil(world.now() + seconds * Fleet.SECOND);
   }
 
   @Test
@@ -28,7 +28,7 @@ final class LeftoverGroupTest extends OperatorFixture {
     SimNode last = create("raft");
     SimNode removed = add("n2", "b");
     admin.remove(removed);
-    admin.checker().stayQuietUntil(Long.MAX_VALUE);
+    checker.stayQuietUntil(Long.MAX_VALUE);
     List.of(last, removed).forEach(fleet::stop);
     List<SimNode> second = List.of(leftover("n1", "a"), leftover("n2", "b"));
     second.forEach(fleet::start);
@@ -60,7 +60,7 @@ final class LeftoverGroupTest extends OperatorFixture {
     SimNode restarting = restoreTwoToS3(backup);
     restoreTwoToS3(backup); // A later restore has higher epochs, as does one with a fast clock.
     for (String backend : List.of("raft", "s3")) {
-      admin.switchBackend(fleet.backends().newDefaultSpec(backend), inventory.intact());
+      switchBackend(backend, members());
     }
     fleet.cluster().objectStore().faults().slow("/log/", Fleet.SECOND); // The id is in the log.
 
@@ -75,11 +75,11 @@ final class LeftoverGroupTest extends OperatorFixture {
     RecoveryTools.Backup backup = admin.backUp(create("s3"));
     restoreTwoToS3(backup);
     SimNode empty = leftover("n3", "c");
-    admin.switchBackend(fleet.backends().newDefaultSpec("raft"), inventory.intact());
+    switchBackend("raft", members());
     runFor(3);
     restoreTwoToS3(backup);
     for (String backend : List.of("raft", "s3")) {
-      admin.switchBackend(fleet.backends().newDefaultSpec(backend), inventory.intact());
+      switchBackend(backend, members());
     }
 
     fleet.start(empty);
@@ -89,23 +89,23 @@ final class LeftoverGroupTest extends OperatorFixture {
   }
 
   private SimNode restoreTwoToS3(RecoveryTools.Backup backup) throws Exception {
-    inventory.intact().forEach(fleet::stop);
+    members().forEach(fleet::stop);
     runFor(1);
-    inventory.backend = fleet.backends().newDefaultSpec("s3");
+    inventory.selectBackend("s3");
     inventory.beginHistory();
     for (SimNode machine : List.of(leftover("n1", "a"), leftover("n2", "b"))) {
       inventory.members.put(machine.id(), machine);
     }
-    new RecoveryTools(fleet, random).restore(backup, inventory.intact());
-    admin.awaitCaughtUp(inventory.intact());
-    return inventory.intact().getFirst();
+    tools.restore(backup, members());
+    admin.awaitCaughtUp(members());
+    return members().getFirst();
   }
 
   @Test
   void joiningReplicaFollowsTheSwitchOfTheGroupThatHasALeader() {
     create("raft");
     SimNode old = add("n0", "d");
-    admin.switchBackend(fleet.backends().newDefaultSpec("vsr"), inventory.intact());
+    switchBackend("vsr", members());
     SimNode joiner = joinNewGroupBeside(old);
 
     assertThat(Replicas.status(joiner).backend().name())
@@ -129,18 +129,18 @@ final class LeftoverGroupTest extends OperatorFixture {
     SimNode first = create("raft");
     SimNode voter = add("n0", "d");
     admin.remove(first);
-    admin.switchBackend(fleet.backends().newDefaultSpec("vsr"), inventory.intact());
+    switchBackend("vsr", members());
     fleet.stop(first);
     return voter;
   }
 
   /** Starts a joining replica for a new group, at one of whose addresses an old machine runs. */
   private SimNode joinNewGroupBeside(SimNode old) {
-    inventory.intact().forEach(fleet::stop);
+    members().forEach(fleet::stop);
     create("raft");
     SimNode stopped = joining("n0", "d");
     admin.add(stopped, /* learner= */ true);
-    admin.switchBackend(fleet.backends().newDefaultSpec("paxos"), inventory.intact());
+    switchBackend("paxos", members());
     fleet.stop(stopped);
     fleet.start(old);
     runFor(2);

@@ -9,7 +9,6 @@ import io.quorate.core.group.MemberChange;
 import io.quorate.core.port.Backend;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.world.World;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -21,9 +20,10 @@ final class LostReplacementTest extends OperatorFixture {
     SimNode leader = create(backend);
     SimNode lost = add("n2", "b");
     SimNode removed = add("n3", "c");
-    admin.checker().stayQuietUntil(Long.MAX_VALUE);
+    checker.stayQuietUntil(Long.MAX_VALUE);
     admin.sleep(Fleet.SECOND);
-    String acknowledged = admin.checker().acknowledged();
+    String acknowledged = checker.acknowledged();
+    fleet.stop(lost);
     SimNode first = prepareReplacement(lost);
     var removal = new ChangeRequest(new MemberChange.Remove(removed.id()), null, true);
     AdminClient.send(leader, new AdminCommand.ChangeMembers(removal));
@@ -31,11 +31,11 @@ final class LostReplacementTest extends OperatorFixture {
     admin.sleep(20 * Fleet.MILLI);
     fleet.start(first);
     long directory = first.membership().directoryId();
-    World world = fleet.world();
     world.runUntil(
         () -> leader.membership().roster().holderOf(first.id()) == directory,
         world.now() + 30 * Fleet.SECOND);
 
+    fleet.stop(first);
     fleet.start(prepareReplacement(first));
     admin.sleep(30 * Fleet.SECOND);
     assertThat(leader.status().commitSlot()).isLessThan(leader.status().lastSlot());
@@ -43,12 +43,5 @@ final class LostReplacementTest extends OperatorFixture {
     fleet.stop(removed);
     force(leader);
     assertThat(Replicas.writes(leader)).startsWith(acknowledged);
-  }
-
-  private SimNode prepareReplacement(SimNode lost) {
-    fleet.stop(lost);
-    SimNode machine = replaceDisk(lost);
-    damage.recoverLostDisk(machine);
-    return machine;
   }
 }

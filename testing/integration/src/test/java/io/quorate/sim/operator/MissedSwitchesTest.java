@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import io.quorate.core.lifecycle.StartRefusedException;
 import io.quorate.sim.cluster.BackendSwitchStep;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.cluster.SimProvisioner;
 import io.quorate.sim.disk.SimDisk;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +29,7 @@ final class MissedSwitchesTest extends OperatorFixture {
         .isNotNull()
         .extracting(StartRefusedException::reason)
         .isEqualTo(StartRefusedException.Reason.MISSING_SETTINGS);
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
   }
 
   @ParameterizedTest
@@ -45,7 +44,7 @@ final class MissedSwitchesTest extends OperatorFixture {
     fleet.restoreFirstBackend(late);
     fleet.start(late);
 
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
   }
 
   @ParameterizedTest
@@ -64,7 +63,7 @@ final class MissedSwitchesTest extends OperatorFixture {
     SimNode late = missSwitches(seen, missed);
 
     fleet.start(late);
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
 
     assertThat(fleet.file(late)).isEqualTo(inventory.currentFile());
   }
@@ -88,22 +87,22 @@ final class MissedSwitchesTest extends OperatorFixture {
   @Test
   void emptyCachesWithTheOldFileCompleteASwitchToAnotherBucket() {
     List<SimNode> members = List.of(create("s3"), add("n2", "b"));
-    members.forEach(SimProvisioner::nameOnlySelectedStore);
+    members.forEach(member -> member.config().nameAllStores(false));
     var sealed = new CompletableFuture<Void>();
-    var _ = sealed.thenRun(() -> fleet.world().after(0, () -> members.forEach(this::emptyCache)));
+    var _ = sealed.thenRun(() -> world.after(0, () -> members.forEach(this::emptyCache)));
     fleet
         .provisioner()
-        .setSwitchListener((node, step) -> {
+        .setListener((node, step) -> {
           if (step == BackendSwitchStep.SEALED) {
             sealed.complete(null);
           }
         });
 
-    admin.switchBackend(fleet.backends().newDefaultSpec("s3"), members);
+    switchBackend("s3", members);
     admin.awaitCaughtUp(members);
 
     assertThat(members).allMatch(member -> Replicas.generation(member) == 1);
-    assertThat(fleet.world().coverage().count("operator.adds a bucket to a file")).isZero();
+    assertThat(world.coverage().count("operator.adds a bucket to a file")).isZero();
   }
 
   private void emptyCache(SimNode member) {
@@ -116,10 +115,9 @@ final class MissedSwitchesTest extends OperatorFixture {
     List<String> first = List.of(seen.split(" "));
     List<SimNode> others = List.of(create(first.getFirst()), add("n2", "b"));
     SimNode late = add("n3", "c");
-    switchThrough(first.subList(1, first.size()), inventory.intact());
+    switchThrough(first.subList(1, first.size()), members());
     admin.backUp(late); // With a snapshot, an S3 replica starts its backend before it follows.
-    fleet.stop(late);
-    inventory.inTransit = late;
+    keepStopped(late);
     switchThrough(List.of(missed.split(" ")), others);
     inventory.inTransit = null;
     fleet.setFile(late, inventory.currentFile());
@@ -128,7 +126,7 @@ final class MissedSwitchesTest extends OperatorFixture {
 
   private void switchThrough(List<String> backends, List<SimNode> checked) {
     for (String backend : backends) {
-      admin.switchBackend(fleet.backends().newDefaultSpec(backend), checked);
+      switchBackend(backend, checked);
       assertThat(inventory.backend.name()).isEqualTo(backend);
       admin.sleep(40 * Fleet.SECOND); // The next switch needs the old log to be deleted.
     }

@@ -12,42 +12,31 @@ import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.trace.TraceLog;
 import io.quorate.sim.workload.LoadProfile;
-import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 
 /** A cluster on which a test takes the operator's steps. A step throws if a check fails. */
-abstract class OperatorFixture {
-  final Fleet fleet;
-  final SimRandom random;
-  final Inventory inventory;
-  final AdminClient admin;
-  final DiskDamage damage;
-
+abstract class OperatorFixture extends Operator {
   OperatorFixture() {
-    this(1);
+    this(1, 1);
   }
 
-  OperatorFixture(long seed) {
-    fleet =
-        new Fleet(
-            new SimCluster(
-                new World(seed, 1_000_000, new TraceLog(false)),
-                ClusterOptions.calm(0),
-                Backends.simulated("raft"),
-                this::newStateMachine));
-    random = fleet.world().random("test");
-    inventory = new Inventory(fleet.backends().newDefaultSpec("raft"));
-    admin =
-        new AdminClient(
-            fleet, inventory, new HistoryChecker(fleet, inventory, 0, new LoadProfile()), random);
-    damage = new DiskDamage(fleet, inventory, new RecoveryTools(fleet, random));
-    fleet.provisioner().setOperator(damage);
+  OperatorFixture(long seed, int codeVersion) {
+    super(newCluster(seed, codeVersion), "test", 0, new LoadProfile());
   }
 
-  WriteList newStateMachine(NodeId machine) {
-    return new WriteList(fleet.cluster(), machine, new LoadProfile(), false, 1);
+  private static SimCluster newCluster(long seed, int codeVersion) {
+    var cluster = new AtomicReference<SimCluster>();
+    cluster.set(
+        new SimCluster(
+            new World(seed, 1_000_000, new TraceLog(false)),
+            ClusterOptions.calm(0),
+            Backends.simulated("raft"),
+            machine ->
+                new WriteList(cluster.get(), machine, new LoadProfile(), false, codeVersion)));
+    return cluster.get();
   }
 
   @AfterEach
@@ -56,16 +45,30 @@ abstract class OperatorFixture {
   }
 
   SimNode create(String backend) {
-    inventory.backend = fleet.backends().newDefaultSpec(backend);
-    SimNode first = provisionAlone("n1", "a");
-    fleet.start(first);
-    admin.awaitCaughtUp(List.of(first));
-    return first;
+    inventory.selectBackend(backend);
+    provisionGroup(List.of(NodeId.of("n1")), _ -> "a");
+    startAll();
+    return member("n1");
+  }
+
+  /** Creates n1 and adds n2 and n3. Returns the member of the given name. */
+  SimNode createThree(String backend, String name) {
+    create(backend);
+    addTwo();
+    return member(name);
+  }
+
+  /** Adds n2 at the address b, and n3 at c. */
+  List<SimNode> addTwo() {
+    return List.of(add("n2", "b"), add("n3", "c"));
+  }
+
+  SimNode member(String name) {
+    return inventory.members.get(NodeId.of(name));
   }
 
   SimNode joining(String name, String address) {
-    return fleet.provision(
-        NodeId.of(name), address, inventory.currentFile().joining(NodeId.of(name), address));
+    return joining(NodeId.of(name), address);
   }
 
   SimNode add(String name, String address) {
@@ -74,52 +77,45 @@ abstract class OperatorFixture {
     return machine;
   }
 
+  /** Stops a member, and keeps the operator from starting it. */
+  void keepStopped(SimNode member) {
+    fleet.stop(member);
+    inventory.inTransit = member;
+  }
+
+  void switchBackend(String backend, List<SimNode> checked) {
+    admin.switchBackend(fleet.backends().newDefaultSpec(backend), checked);
+  }
+
+  /** Returns a stopped replacement of a member, on which {@code recover --lost-disk} has run. */
+  SimNode prepareReplacement(SimNode lost) {
+    SimNode machine = replaceDisk(lost);
+    damage.recoverLostDisk(machine);
+    return machine;
+  }
+
   SimNode loseDisk(SimNode old) {
     fleet.stop(old);
-    SimNode machine = replaceDisk(old);
-    damage.recoverLostDisk(machine);
+    SimNode machine = prepareReplacement(old);
     fleet.start(machine);
     admin.awaitCaughtUp(List.of(machine));
     return machine;
   }
 
   void force(SimNode survivor) throws Backend.CannotRecover {
-    inventory.intact().forEach(fleet::stop);
-    new RecoveryTools(fleet, random).forceMembers(survivor, inventory.backend);
-    inventory.beginHistory();
-    inventory.members.put(survivor.id(), survivor);
-    fleet.start(survivor);
-    admin.awaitCaughtUp(inventory.intact());
+    members().forEach(fleet::stop);
+    forceMembers(survivor, RecoveryTools.wallSecond(survivor));
+    startAll();
   }
 
-  /** Returns a stopped machine with an empty disk, which takes the place of a member. */
-  SimNode replaceDisk(SimNode lost) {
-    SimNode empty = fleet.provision(lost.id(), address(lost), inventory.currentFile());
-    inventory.members.put(empty.id(), empty);
-    return empty;
-  }
-
-  /** Returns a stopped machine with an empty disk, which stands in until the member returns. */
   SimNode substitute(SimNode member) {
-    SimNode empty = fleet.provision(member.id(), address(member), inventory.currentFile());
-    inventory.substitutes.put(empty.id(), empty);
-    return empty;
+    return substitute(member, inventory.currentFile());
   }
 
   /** Restores a backup as a new history with one member. */
   SimNode restoreAlone(RecoveryTools.Backup backup, String name, String address) throws Exception {
-    SimNode restored = provisionAlone(name, address);
-    new RecoveryTools(fleet, random).restore(backup, List.of(restored));
-    fleet.start(restored);
-    admin.awaitCaughtUp(List.of(restored));
-    return restored;
-  }
-
-  private SimNode provisionAlone(String name, String address) {
-    inventory.beginHistory();
-    SimNode only = joining(name, address);
-    inventory.members.put(only.id(), only);
-    fleet.setFile(only, inventory.currentFile());
-    return only;
+    tools.restore(backup, provisionGroup(List.of(NodeId.of(name)), _ -> address));
+    startAll();
+    return member(name);
   }
 }

@@ -21,9 +21,7 @@ import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.sim.cluster.BackendSwitchStep;
-import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.cluster.SimProvisioner;
 import io.quorate.sim.disk.SimDisk;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -33,6 +31,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The procedures of {@code docs/operating} on a simulated group. Remote and embedded clients
@@ -51,16 +50,12 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
   private int addresses;
 
   Procedures(long seed, String backend, int size) {
-    super(seed);
-    inventory.backend = fleet.backends().newDefaultSpec(backend);
-    inventory.beginHistory();
-    for (int i = 0; i < size; i++) {
-      provision(newName(), newAddress());
-    }
-    updateFiles();
+    super(seed, 1);
+    inventory.selectBackend(backend);
+    provisionGroup(Stream.generate(this::newName).limit(size).toList(), _ -> newAddress());
     startAll();
     inventory.writesGroupId = random.coin();
-    applications = new Applications(fleet, inventory, admin.checker());
+    applications = new Applications(this);
     applications.enableWatches();
     applications.start();
     watchAddresses();
@@ -114,7 +109,7 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
   }
 
   void addMember(boolean learner) {
-    admin.add(joining(newName().value(), newAddress()), learner);
+    admin.add(joining(newName(), newAddress()), learner);
   }
 
   void growToThree() {
@@ -129,12 +124,12 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
 
   void replaceMachine() {
     SimNode old = anyVoter();
-    if (usesObjectStore()) {
+    if (inventory.usesObjectStore()) {
       addMember(false);
       admin.remove(old);
       return;
     }
-    SimNode next = joining(newName().value(), newAddress());
+    SimNode next = joining(newName(), newAddress());
     inventory.members.remove(old.id());
     inventory.members.put(next.id(), next);
     fleet.start(next);
@@ -158,14 +153,14 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
     members().forEach(admin::shutDown);
     members().forEach(member -> fleet.relocate(member, address.apply(member)));
     updateFiles();
-    declare(new RecoveryTools(fleet, random)::declareMoved);
+    declare(tools::declareMoved);
     startAll();
     applications.restartRemotes();
   }
 
   /** Checks that no member starts at its new address, and then declares why it is there. */
   private void declare(Consumer<SimNode> command) {
-    for (SimNode member : usesObjectStore() ? List.<SimNode>of() : members()) {
+    for (SimNode member : inventory.usesObjectStore() ? List.<SimNode>of() : members()) {
       fleet.start(member);
       assertThat(member.startRefusal())
           .as("the start without a declaration")
@@ -203,7 +198,7 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
       disk.setLogBackend(inventory.backend.name());
     }
     updateFiles();
-    declare(new RecoveryTools(fleet, random)::declareCopy);
+    declare(tools::declareCopy);
     declaredCopies.addAll(members());
     originals.addAll(copied);
     copied.forEach(fleet::start);
@@ -241,8 +236,8 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
 
   void recoverLostDisk() throws Exception {
     SimNode old = anyVoter();
-    if (usesObjectStore()) {
-      fleet.start(provision(old.id(), address(old)));
+    if (inventory.usesObjectStore()) {
+      fleet.start(replaceDisk(old));
     } else {
       loseDisk(old);
     }
@@ -252,9 +247,9 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
   void recoverLostDiskOfTwo() throws Exception {
     removeMember();
     verify();
-    String acknowledged = admin.checker().acknowledged();
+    String acknowledged = checker.acknowledged();
     forceRecovery();
-    assertThat(admin.checker().acknowledged()).startsWith(acknowledged);
+    assertThat(checker.acknowledged()).startsWith(acknowledged);
   }
 
   /** Lets two voters serve from old copies, and continues with those or with their originals. */
@@ -262,13 +257,13 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
     List<SimNode> members = members();
     List<SimDisk.Copy> old = takeCopies();
     members.forEach(admin::shutDown);
-    String acknowledged = admin.checker().acknowledged();
+    String acknowledged = checker.acknowledged();
     List<SimDisk.Copy> current = members.stream().map(member -> member.disk().copy()).toList();
     SimNode intact = inventory.members.remove(members.getLast().id());
     restartFrom(old, disk -> {});
     if (!keepCopies) {
       restartFrom(current, disk -> {});
-      assertThat(admin.checker().acknowledged()).startsWith(acknowledged);
+      assertThat(checker.acknowledged()).startsWith(acknowledged);
     }
     inventory.members.put(intact.id(), intact);
     loseDisk(intact);
@@ -279,8 +274,7 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
   void mountOriginalDisks() {
     for (SimNode member : inventory.voters().subList(0, 2)) {
       fleet.stop(member);
-      inventory.substitutes.put(
-          member.id(), fleet.provision(member.id(), address(member), fleet.file(member)));
+      substitute(member, fleet.file(member));
     }
     inventory.substitutes.values().forEach(fleet::start);
     admin.sleep(5 * SECOND);
@@ -322,20 +316,17 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
   void rebuildLog() throws Exception {
     members().forEach(fleet::stop);
     admin.sleep(SECOND);
-    String acknowledged = admin.checker().acknowledged();
+    String acknowledged = checker.acknowledged();
     restore(new DamagedBucket(this).rebuild());
-    assertThat(admin.checker().acknowledged()).startsWith(acknowledged);
+    assertThat(checker.acknowledged()).startsWith(acknowledged);
   }
 
   private void restore(RecoveryTools.Backup backup) throws Exception {
-    List<SimNode> old = members();
-    old.forEach(fleet::stop);
+    Map<NodeId, String> old = inventory.currentFile().members();
+    members().forEach(fleet::stop);
     admin.sleep(SECOND);
-    inventory.beginHistory();
-    inventory.backend = fleet.backends().newDefaultSpec(inventory.backend.name());
-    old.forEach(member -> provision(member.id(), address(member)));
-    updateFiles();
-    new RecoveryTools(fleet, random).restore(backup, members());
+    inventory.selectBackend(inventory.backend.name());
+    tools.restore(backup, provisionGroup(old.keySet(), old::get));
     startAll();
   }
 
@@ -345,32 +336,24 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
     SimNode absent = anyVoter();
     GroupIdentity id = Replicas.status(absent).identity();
     fleet.setPartitioned(absent, true);
-    Map<SimNode, Tombstone> tombstones = new LinkedHashMap<>();
-    old.forEach(member -> tombstones.put(member, Tombstone.NONE.with(id)));
+    Map<NodeId, String> listed = inventory.currentFile().members();
     inventory.members.clear();
     old.stream().filter(member -> member != absent).forEach(fleet::stop);
-    RemoteLogManager log =
-        fleet.backends().remoteLog(inventory.backend, new RecoveryTools(fleet, random), random);
+    RemoteLogManager log = fleet.backends().remoteLog(inventory.backend, tools, random);
     if (log != null) {
       log.destroy(log.id(), id);
     }
     // Until the log is destroyed, an absent S3 leader may still commit in the old history.
-    inventory.beginHistory();
-    tombstones.forEach((member, left) ->
-        SimProvisioner.setTombstone(provision(member.id(), address(member)), left));
-    updateFiles();
-    if (log == null) { // Only then can a majority create the group.
-      inventory.groupId = GroupIdentity.of(random.nextLong());
-      for (SimNode member : members()) {
-        fleet.setFile(member, inventory.currentFile().withGroupId(inventory.groupId));
-        new RecoveryTools(fleet, random).initialize(member);
-      }
+    provisionGroup(listed.keySet(), listed::get);
+    members().forEach(member -> member.data().setTombstone(Tombstone.NONE.with(id)));
+    if (log == null) {
+      initialize(); // Only then can a majority create the group.
     }
     SimNode last = inventory.members.remove(absent.id());
     fleet.setPartitioned(absent, random.coin());
     applications.restartRemotes();
     startAll();
-    assertThat(admin.checker().descendsFrom(inventory.history - 1))
+    assertThat(checker.descendsFrom(inventory.history - 1))
         .as("old data in the new group")
         .isFalse();
 
@@ -399,7 +382,7 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
     Map<BackendSwitchStep, SimDisk.Copy> copies = new LinkedHashMap<>();
     fleet
         .provisioner()
-        .setSwitchListener((node, step) -> {
+        .setListener((node, step) -> {
           if (node == original && hasStoredSeal(node, step)) {
             copies.putIfAbsent(step, node.disk().copy());
           }
@@ -415,9 +398,9 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
     SimNode original = anyVoter();
     fleet
         .provisioner()
-        .setSwitchListener((node, step) -> {
+        .setListener((node, step) -> {
           if (node == original && step == BackendSwitchStep.STARTING) {
-            fleet.world().after(0, () -> copies.add(node.disk().copy()));
+            world.after(0, () -> copies.add(node.disk().copy()));
           }
         });
     switchTo(backend);
@@ -430,10 +413,10 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
     listed.replaceAll((member, old) -> newAddress());
     var file = new ConfigFile(listed, false, original.backend(), original.history());
     SimNode machine = fleet.provision(name, listed.get(name), file);
-    SimProvisioner.nameOnlySelectedStore(machine);
+    machine.config().nameAllStores(false);
     machine.disk().putBack(copy);
     machine.disk().setLogBackend(original.backend().name());
-    new RecoveryTools(fleet, random).declareCopy(machine);
+    tools.declareCopy(machine);
     var requests =
         fleet.cluster().objectStore().holdNext(sent -> sent.node().equals(machine.machine()));
     fleet.start(machine);
@@ -452,9 +435,9 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
   }
 
   private void watchAddresses() {
-    fleet.world().after(5 * Fleet.MILLI, this::watchAddresses);
+    world.after(5 * Fleet.MILLI, this::watchAddresses);
     for (SimNode member : members().stream().filter(declaredCopies::contains).toList()) {
-      requireNoOriginal(member + " dials", NodeLocation.of(member).known().values());
+      requireNoOriginal(member + " dials", member.location().known().values());
       var sink =
           new ResultSink(view ->
               requireNoOriginal(
@@ -468,35 +451,12 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
 
   private void requireNoOriginal(String action, Collection<String> used) {
     if (originals.stream().map(Replicas::address).anyMatch(used::contains)) {
-      fleet.world().fail("the copy " + action + " its original: " + used);
+      world.fail("the copy " + action + " its original: " + used);
     }
-  }
-
-  private SimNode provision(NodeId name, String address) {
-    SimNode machine = fleet.provision(name, address, inventory.currentFile());
-    inventory.members.put(name, machine);
-    return machine;
-  }
-
-  void updateFiles() {
-    members().forEach(member -> fleet.setFile(member, inventory.currentFile()));
-  }
-
-  private void startAll() {
-    members().forEach(fleet::start);
-    admin.awaitCaughtUp(members());
-  }
-
-  private List<SimNode> members() {
-    return inventory.intact();
   }
 
   private SimNode anyVoter() {
     return random.pick(inventory.voters());
-  }
-
-  private boolean usesObjectStore() {
-    return fleet.backends().usesObjectStore(inventory.backend);
   }
 
   private NodeId newName() {

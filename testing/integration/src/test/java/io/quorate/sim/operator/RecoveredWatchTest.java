@@ -32,8 +32,7 @@ final class RecoveredWatchTest extends OperatorFixture {
   @ValueSource(strings = {"vsr", "paxos"})
   void watchDoesNotContinueWithOverwrittenEntries(String backend) throws Exception {
     create(backend);
-    add("n2", "b");
-    add("n3", "c");
+    addTwo();
     LogClient client =
         SimClients.remote(
             fleet.cluster(), "c1", ClientOptions.DEFAULT, inventory.currentFile().members());
@@ -45,11 +44,8 @@ final class RecoveredWatchTest extends OperatorFixture {
     fleet.setPartitioned(survivor, true);
     for (int i = 0; i < 100; i++) {
       byte[] command = WriteList.encode("lost" + i + ",");
-      survivor.ask(gateway -> {
-        var sink = new ResultSink(state -> {});
-        gateway.submit(SubmitRequest.of(CommandKind.PLAIN, command), sink, 0);
-        gateway.flush();
-      });
+      var request = SubmitRequest.of(CommandKind.PLAIN, command);
+      survivor.send(gateway -> gateway.submit(request, new ResultSink(_ -> {}), 0));
     }
     String shared = Replicas.writes(survivor);
     poll(watch, 8);

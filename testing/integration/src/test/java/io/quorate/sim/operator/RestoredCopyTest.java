@@ -50,12 +50,12 @@ final class RestoredCopyTest extends OperatorFixture {
     first = create("raft");
     second = add("n2", "b");
     SimNode copy = add("n3", "c");
-    admin.checker().stayQuietUntil(Long.MAX_VALUE); // The checker would also write to the copy.
+    checker.stayQuietUntil(Long.MAX_VALUE); // The checker would also write to the copy.
     // Like a restore, a forced recovery creates a descendant of the group's history.
     fleet.stop(copy);
     inventory.members.remove(copy.id());
     fleet.setPartitioned(copy, true);
-    new RecoveryTools(fleet, random).forceMembers(copy, inventory.backend);
+    tools.forceMembers(copy, inventory.backend, RecoveryTools.wallSecond(copy));
     fleet.start(copy);
   }
 

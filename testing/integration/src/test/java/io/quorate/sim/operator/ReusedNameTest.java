@@ -17,7 +17,6 @@ import io.quorate.core.port.Backend;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.world.World;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,7 +36,6 @@ final class ReusedNameTest extends OperatorFixture {
     fleet.start(rebuilt);
     var add = new ChangeRequest(new MemberChange.Add(rebuilt.id(), "a", false), null, true);
     AdminClient.send(inventory.voters().getLast(), new AdminCommand.ChangeMembers(add));
-    World world = fleet.world();
     assertThat(
             world.runUntil(
                 () -> !snapshots(rebuilt).list().isEmpty(), world.now() + 5 * Fleet.SECOND))
@@ -47,7 +45,7 @@ final class ReusedNameTest extends OperatorFixture {
 
     world.runUntil(() -> hasRole(rebuilt, Role.LEADER), world.now() + 5 * Fleet.SECOND);
     assertThat(rebuilt.isLeader()).as("leads alone").isFalse();
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
   }
 
   @ParameterizedTest
@@ -55,14 +53,13 @@ final class ReusedNameTest extends OperatorFixture {
   void wipedOnlyVoterDoesNotLeadFromTheSnapshotOfALearner(
       String from, String to, boolean crashesAfterDownload) {
     SimNode original = create(from);
-    admin.switchBackend(fleet.backends().newDefaultSpec(to), inventory.intact());
+    switchBackend(to, members());
     admin.add(joining("n2", "b"), true);
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
     fleet.stop(original);
     SimNode empty = substitute(original);
     fleet.start(empty);
 
-    World world = fleet.world();
     if (crashesAfterDownload) {
       world.runUntil(() -> !snapshots(empty).list().isEmpty(), world.now() + 5 * Fleet.SECOND);
       fleet.stop(empty);
@@ -75,7 +72,7 @@ final class ReusedNameTest extends OperatorFixture {
 
     fleet.stop(empty);
     inventory.substitutes.clear();
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
   }
 
   @ParameterizedTest
@@ -84,7 +81,7 @@ final class ReusedNameTest extends OperatorFixture {
       throws Exception {
     SimNode second = create(first);
     if (!first.equals("s3")) {
-      admin.switchBackend(fleet.backends().newDefaultSpec("s3"), List.of(second));
+      switchBackend("s3", List.of(second));
       admin.awaitCaughtUp(List.of(second));
     }
     fleet.stop(second);
@@ -95,7 +92,7 @@ final class ReusedNameTest extends OperatorFixture {
     int next = first.equals("s3") ? 1 : 2;
     startWhenSealed(second, checked, next);
 
-    admin.switchBackend(fleet.backends().newDefaultSpec(to), List.of(checked));
+    switchBackend(to, List.of(checked));
     admin.sleep(5 * Fleet.SECOND);
 
     assertThat(generation(second)).isEqualTo(next);
@@ -111,7 +108,7 @@ final class ReusedNameTest extends OperatorFixture {
       fleet.stop(sealed);
       fleet.start(late);
     } else {
-      fleet.world().after(Fleet.MILLI / 10, () -> startWhenSealed(late, sealed, next));
+      world.after(Fleet.MILLI / 10, () -> startWhenSealed(late, sealed, next));
     }
   }
 
@@ -120,10 +117,9 @@ final class ReusedNameTest extends OperatorFixture {
   void twoWipedVotersFormNoQuorumFromEachOthersSnapshots(String to, boolean secondJoins) {
     create("s3");
     SimNode second = add("n2", "b");
-    admin.switchBackend(fleet.backends().newDefaultSpec(to), inventory.intact());
-    admin.awaitCaughtUp(inventory.intact());
-    List<SimNode> leaderFirst =
-        second.isLeader() ? inventory.intact().reversed() : inventory.intact();
+    switchBackend(to, members());
+    admin.awaitCaughtUp(members());
+    List<SimNode> leaderFirst = second.isLeader() ? members().reversed() : members();
     for (SimNode original : leaderFirst) {
       fleet.stop(original);
       SimNode empty =
@@ -139,7 +135,7 @@ final class ReusedNameTest extends OperatorFixture {
         .noneMatch(empty -> hasRole(empty, Role.LEADER) && generation(empty) == 1);
     inventory.substitutes.values().forEach(fleet::stop);
     inventory.substitutes.clear();
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
   }
 
   @Test
@@ -148,8 +144,8 @@ final class ReusedNameTest extends OperatorFixture {
     SimNode checked = add("n2", "b");
     SimNode skipped = add("n3", "c");
     fleet.stop(skipped);
-    admin.switchBackend(fleet.backends().newDefaultSpec("raft"), List.of(original, checked));
-    admin.awaitCaughtUp(inventory.intact());
+    switchBackend("raft", List.of(original, checked));
+    admin.awaitCaughtUp(members());
     fleet.stop(original);
     admin.sleep(5 * Fleet.SECOND);
     for (int i = 0; i < 20 && !skipped.isLeader(); i++) {
@@ -168,14 +164,12 @@ final class ReusedNameTest extends OperatorFixture {
     inventory.substitutes.clear();
     fleet.start(original);
 
-    assertThatCode(() -> admin.awaitCaughtUp(inventory.intact())).doesNotThrowAnyException();
+    assertThatCode(() -> admin.awaitCaughtUp(members())).doesNotThrowAnyException();
   }
 
   @Test
   void oldMachineStopsAlthoughItsNameIsConnected() {
-    SimNode old = create("raft");
-    add("n2", "b");
-    add("n3", "c");
+    SimNode old = createThree("raft", "n1");
     fleet.stop(old);
     admin.remove(old);
     add("n1", "e");
@@ -185,14 +179,14 @@ final class ReusedNameTest extends OperatorFixture {
     admin.sleep(2 * Fleet.SECOND);
 
     assertThat(old.haltReason()).as("the old machine keeps running").contains("outdated");
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
   }
 
   @Test
   void emptyDirectoryIgnoresTheSwitchOfASupersededHistory() throws Exception {
     SimNode old = create("raft");
     RecoveryTools.Backup backup = admin.backUp(old);
-    admin.switchBackend(fleet.backends().newDefaultSpec("vsr"), inventory.intact());
+    switchBackend("vsr", members());
     restoreAlone(backup, "n2", "b");
 
     SimNode empty = joining("n3", "c");
@@ -217,12 +211,12 @@ final class ReusedNameTest extends OperatorFixture {
     SimNode first = create("s3");
     SimNode absent = add("n2", "b");
     fleet.stop(absent);
-    admin.switchBackend(fleet.backends().newDefaultSpec("s3"), List.of(first));
+    switchBackend("s3", List.of(first));
 
     fleet.setFile(absent, inventory.currentFile());
     fleet.start(absent);
 
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
     assertThat(generation(absent)).isEqualTo(1);
   }
 
@@ -230,7 +224,7 @@ final class ReusedNameTest extends OperatorFixture {
   void viewChangeCountsRebuiltMember() {
     admin.remove(rebuildAfterLostDisk());
 
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
   }
 
   @Test
@@ -256,29 +250,26 @@ final class ReusedNameTest extends OperatorFixture {
     admin.remove(first);
     add("n3", "a");
 
-    admin.switchBackend(fleet.backends().newDefaultSpec("s3"), inventory.intact());
+    switchBackend("s3", members());
 
     assertThat(inventory.backend.name()).isEqualTo("s3");
   }
 
   @Test
   void secondGroupIsRejectedAndTheOriginalDiskRejoins() {
-    SimNode original = create("raft");
-    add("n2", "b");
-    add("n3", "c");
-    SimNode empty = fleet.provision(original.id(), "a", fleet.file(original));
-    inventory.substitutes.put(empty.id(), empty);
+    SimNode original = createThree("raft", "n1");
+    SimNode empty = substitute(original, fleet.file(original));
     fleet.setPartitioned(empty, true);
     fleet.start(empty);
     admin.sleep(2 * Fleet.SECOND);
     fleet.setPartitioned(empty, false);
     admin.sleep(2 * Fleet.SECOND);
     assertThat(Replicas.writes(empty)).as("the second group").isNotEmpty().doesNotContain("[");
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
 
     inventory.substitutes.clear();
     fleet.start(original);
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
   }
 
   @Test
@@ -297,14 +288,14 @@ final class ReusedNameTest extends OperatorFixture {
     List<SimNode> others = List.of(create("s3"), add("n2", "b"));
     SimNode late = add("n3", "c");
     fleet.stop(late);
-    admin.switchBackend(fleet.backends().newDefaultSpec("raft"), others);
+    switchBackend("raft", others);
     admin.sleep(5 * Fleet.SECOND);
     fleet.setPartitioned(late, true);
     fleet.start(late);
     assertStops(late, StopReason.SWITCH_MISSED);
 
     fleet.setPartitioned(late, false);
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
     assertThat(report(late).protocol().details()).doesNotContainKey(StopReason.DETAIL);
   }
 

@@ -39,9 +39,8 @@ final class SkippedVoterTest extends OperatorFixture {
     SimNode first = create("s3");
     SimNode second = add("n2", "b");
     SimNode skipped = add("n3", "c");
-    fleet.stop(skipped);
-    inventory.inTransit = skipped;
-    admin.switchBackend(fleet.backends().newDefaultSpec(backend), List.of(first, second));
+    keepStopped(skipped);
+    switchBackend(backend, List.of(first, second));
     SimNode returning = wiped ? fleet.provision(skipped.id(), "c", fleet.file(skipped)) : skipped;
     inventory.members.put(returning.id(), returning);
     fleet.stop(first);
@@ -49,7 +48,7 @@ final class SkippedVoterTest extends OperatorFixture {
     admin.sleep(10 * Fleet.SECOND);
     assertThat(List.of(second, returning)).as("an early leader").noneMatch(SimNode::isLeader);
 
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
     fleet.stop(first);
     admin.sleep(10 * Fleet.SECOND);
 
@@ -61,14 +60,13 @@ final class SkippedVoterTest extends OperatorFixture {
     SimNode first = create("s3");
     SimNode second = add("n2", "b");
     SimNode skipped = add("n3", "c");
-    fleet.stop(skipped);
-    inventory.inTransit = skipped;
-    admin.switchBackend(fleet.backends().newDefaultSpec("raft"), List.of(first, second));
+    keepStopped(skipped);
+    switchBackend("raft", List.of(first, second));
     inventory.inTransit = null; // The operator starts it when the removal makes no progress.
 
     admin.remove(second);
 
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
     assertThat(first.membership().configuration().voters())
         .containsExactly(first.id(), skipped.id());
   }
@@ -76,11 +74,10 @@ final class SkippedVoterTest extends OperatorFixture {
   @Test
   void leaderRejectsAGroupOfOneAtTheAddressOfASkippedVoter() {
     SimNode skipped = create("raft");
-    List<SimNode> others = List.of(add("n2", "b"), add("n3", "c"));
-    admin.switchBackend(fleet.backends().newDefaultSpec("s3"), inventory.intact());
-    fleet.stop(skipped);
-    inventory.inTransit = skipped;
-    admin.switchBackend(fleet.backends().newDefaultSpec("raft"), others);
+    List<SimNode> others = addTwo();
+    switchBackend("s3", members());
+    keepStopped(skipped);
+    switchBackend("raft", others);
     SimNode empty = fleet.provision(skipped.id(), "a", fleet.file(skipped));
     fleet.setPartitioned(empty, true);
     fleet.start(empty);
@@ -92,7 +89,7 @@ final class SkippedVoterTest extends OperatorFixture {
     assertThatCode(() -> admin.sleep(5 * Fleet.SECOND)).doesNotThrowAnyException();
     assertThat(others).allMatch(each -> each.membership().roster().isVacant(skipped.id()));
     inventory.inTransit = null;
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
   }
 
   @Test
@@ -100,14 +97,13 @@ final class SkippedVoterTest extends OperatorFixture {
     SimNode first = create("raft");
     SimNode second = add("n2", "b");
     SimNode skipped = add("n3", "c");
-    fleet.stop(skipped);
-    inventory.inTransit = skipped;
+    keepStopped(skipped);
     for (String backend : List.of("s3", "paxos")) {
-      admin.switchBackend(fleet.backends().newDefaultSpec(backend), List.of(first, second));
+      switchBackend(backend, List.of(first, second));
     }
 
     fleet.start(skipped);
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
     fleet.stop(first);
     admin.sleep(20 * Fleet.SECOND);
 
@@ -121,10 +117,10 @@ final class SkippedVoterTest extends OperatorFixture {
     SimNode second = add("n2", "b");
     SimNode skipped = add("n3", "c");
     fleet.setPartitioned(skipped, true); // It learns of the switch from the bucket.
-    admin.switchBackend(fleet.backends().newDefaultSpec("raft"), List.of(first, second));
+    switchBackend("raft", List.of(first, second));
     admin.sleep(5 * Fleet.SECOND);
     assertThat(Replicas.generation(skipped)).isEqualTo(1);
-    inventory.intact().forEach(fleet::stop);
+    members().forEach(fleet::stop);
     for (SimNode lost : List.of(first, second)) {
       SimNode empty = substitute(lost);
       fleet.start(empty);
@@ -154,10 +150,9 @@ final class SkippedVoterTest extends OperatorFixture {
     fleet.stop(removed);
     admin.remove(removed);
     SimNode skipped = add("n3", "c");
-    fleet.stop(skipped);
-    inventory.inTransit = skipped;
+    keepStopped(skipped);
     for (String backend : backends) {
-      admin.switchBackend(fleet.backends().newDefaultSpec(backend), List.of(first, second));
+      switchBackend(backend, List.of(first, second));
     }
 
     fleet.start(removed);
@@ -166,17 +161,16 @@ final class SkippedVoterTest extends OperatorFixture {
     assertThat(Replicas.generation(removed)).isEqualTo(backends.length);
     assertThat(removed.status().leader()).as("the leader of the removed machine").isNull();
     inventory.inTransit = null;
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
   }
 
   @Test
   void removedMachineIsStillExcludedIfTheGroupNeverUsedS3() {
     List<SimNode> others = List.of(create("raft"), add("n2", "b"));
     SimNode removed = add("n3", "d");
-    fleet.stop(removed);
-    inventory.inTransit = removed;
+    keepStopped(removed);
     for (String backend : List.of("vsr", "raft")) {
-      admin.switchBackend(fleet.backends().newDefaultSpec(backend), others);
+      switchBackend(backend, others);
     }
     admin.remove(removed);
     add("n3", "c");
@@ -192,16 +186,14 @@ final class SkippedVoterTest extends OperatorFixture {
     SimNode current = create("s3");
     SimNode stale = add("n2", "b");
     SimNode skipped = add("n3", "c");
-    fleet.stop(skipped);
-    inventory.inTransit = skipped; // Keeps the operator from starting it.
+    keepStopped(skipped);
     for (String backend : backends.split(" ", -1)) {
-      admin.switchBackend(fleet.backends().newDefaultSpec(backend), List.of(current, stale));
+      switchBackend(backend, List.of(current, stale));
     }
     admin.awaitCaughtUp(List.of(current, stale));
     fleet.start(skipped);
-    admin.awaitCaughtUp(inventory.intact());
-    fleet.stop(stale);
-    inventory.inTransit = stale;
+    admin.awaitCaughtUp(members());
+    keepStopped(stale);
     long before = current.commitSlot();
     admin.sleep(20 * Fleet.SECOND);
     assertThat(skipped.commitSlot()).as("commits that n2 has missed").isGreaterThan(before);
@@ -230,7 +222,7 @@ final class SkippedVoterTest extends OperatorFixture {
   @Test
   void s3ReplicaWithASnapshotFollowsTheMovedPeerToo() {
     SimNode moved = create("raft");
-    admin.switchBackend(fleet.backends().newDefaultSpec("s3"), List.of(moved));
+    switchBackend("s3", List.of(moved));
 
     assertThat(Replicas.generation(missMoveAndSwitch(moved))).as("the switches").isEqualTo(2);
   }
@@ -243,10 +235,9 @@ final class SkippedVoterTest extends OperatorFixture {
     fleet.relocate(moved, "d");
     fleet.start(moved);
     admin.sleep(Fleet.SECOND); // The voter meets the moved peer, but misses its announcement.
-    fleet.stop(skipped);
-    inventory.inTransit = skipped;
+    keepStopped(skipped);
     admin.announceAddress(moved);
-    admin.switchBackend(fleet.backends().newDefaultSpec("vsr"), List.of(moved, other));
+    switchBackend("vsr", List.of(moved, other));
     admin.awaitCaughtUp(List.of(moved, other));
 
     fleet.stop(other);

@@ -14,7 +14,6 @@ import io.quorate.core.port.Backend;
 import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.StopReason;
-import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.SimAddresses;
 import io.quorate.sim.cluster.SimMachines;
 import io.quorate.sim.cluster.SimNode;
@@ -34,20 +33,16 @@ final class WrongHolderTest extends OperatorFixture {
   private final List<PeerConnections.Connected> connections = new ArrayList<>();
 
   WrongHolderTest() {
-    fleet
-        .world()
-        .subscribe((kind, at, what) -> {
-          if (what instanceof PeerConnections.Connected made) {
-            connections.add(made);
-          }
-        });
+    world.subscribe((kind, at, what) -> {
+      if (what instanceof PeerConnections.Connected made) {
+        connections.add(made);
+      }
+    });
   }
 
   @Test
   void laggingReplicaDropsTheOldMachineWhenItCatchesUp() {
-    create("vsr");
-    add("n2", "b");
-    SimNode old = add("n3", "c");
+    SimNode old = createThree("vsr", "n3");
     SimNode lagging = joining("n4", "d");
     admin.add(lagging, true);
     fleet.stop(old);
@@ -64,7 +59,7 @@ final class WrongHolderTest extends OperatorFixture {
     admin.sleep(2 * Fleet.SECOND);
 
     assertThat(haveConnected(successor, lagging)).as("the successor is locked out").isTrue();
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
   }
 
   @Test
@@ -75,8 +70,7 @@ final class WrongHolderTest extends OperatorFixture {
     fleet.stop(old);
     admin.remove(old);
     SimNode successor = add("n2", "d");
-    SimNode recovering = replaceDisk(lost);
-    damage.recoverLostDisk(recovering);
+    SimNode recovering = prepareReplacement(lost);
     List.of(first, successor, lost).forEach(fleet::stop);
     fleet.start(old);
     fleet.start(recovering);
@@ -85,24 +79,22 @@ final class WrongHolderTest extends OperatorFixture {
     fleet.start(successor);
     run(2 * Fleet.SECOND);
 
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
     assertThat(haveConnected(old, recovering)).as("the removed machine is admitted").isFalse();
   }
 
   @Test
   void recoveringReplicaRejectsALeftoverJoiningDirectory() {
-    create("raft");
-    add("n2", "b");
-    SimNode lost = add("n3", "c");
+    SimNode lost = createThree("raft", "n3");
     SimNode leftover = joining("n2", "e");
-    SimNode recovering = prepare(lost);
+    SimNode recovering = prepareReplacement(lost);
 
     startApart(leftover, recovering);
 
     assertThat(Replicas.hasRole(recovering, Role.RECOVERING)).isTrue();
-    assertThat(NodeLocation.of(leftover).reach("c")).isSameAs(recovering);
+    assertThat(leftover.location().reach("c")).isSameAs(recovering);
     assertThat(haveConnected(leftover, recovering)).as("the leftover is admitted").isFalse();
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
   }
 
   @Test
@@ -110,7 +102,7 @@ final class WrongHolderTest extends OperatorFixture {
     SimNode caller = create("raft");
     SimNode previous = add("n2", "b");
     SimNode next = add("n3", "c");
-    SimAddresses addresses = SimAddresses.of(fleet.cluster());
+    SimAddresses addresses = fleet.cluster().addresses();
     fleet.stop(previous);
     fleet.stop(next);
     addresses.publish("c", addresses.publishedIp("b"), 2 * Fleet.SECOND);
@@ -118,9 +110,9 @@ final class WrongHolderTest extends OperatorFixture {
     fleet.start(next);
     admin.sleep(Fleet.SECOND);
 
-    assertThat(NodeLocation.of(caller).reach("b")).isSameAs(next);
+    assertThat(caller.location().reach("b")).isSameAs(next);
     assertThat(next.haltReason()).isNull();
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
   }
 
   /** {@link HistoryChecker} cannot demand the opposite of a superseded group in this position. */
@@ -132,22 +124,22 @@ final class WrongHolderTest extends OperatorFixture {
     var file =
         new ConfigFile(new TreeMap<>(Map.of(moved.id(), "test")), false, inventory.backend, 0);
     SimNode test = fleet.provision(moved.id(), "test", file);
-    new RecoveryTools(fleet, random).restore(admin.backUp(first), List.of(test));
-    SimAddresses addresses = SimAddresses.of(fleet.cluster());
+    tools.restore(admin.backUp(first), List.of(test));
+    SimAddresses addresses = fleet.cluster().addresses();
     fleet.stop(moved);
     addresses.publish("test", addresses.publishedIp("b"), 0);
     addresses.publish("b", addresses.newIp(), 10 * Fleet.SECOND);
     fleet.start(moved);
     run(Fleet.SECOND);
 
-    admin.checker().stayQuietUntil(Long.MAX_VALUE); // It would write to the test system too.
+    checker.stayQuietUntil(Long.MAX_VALUE); // It would write to the test system too.
     fleet.start(test);
     run(5 * Fleet.SECOND);
 
-    assertThat(NodeLocation.of(first).reach("b")).isSameAs(test);
+    assertThat(first.location().reach("b")).isSameAs(test);
     assertThat(test.membership().history().ancestors()).contains(first.membership().identity());
     fleet.stop(test);
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
   }
 
   @Test
@@ -155,16 +147,15 @@ final class WrongHolderTest extends OperatorFixture {
     SimNode lost = create("raft");
     List<SimNode> old = List.of(add("n2", "d"), add("n3", "e"));
     force(lost);
-    add("n2", "b");
-    add("n3", "c");
-    SimNode recovering = prepare(lost);
+    addTwo();
+    SimNode recovering = prepareReplacement(lost);
 
     startApart(recovering, old.getFirst(), old.getLast());
     run(5 * Fleet.SECOND);
 
     assertThat(old).allMatch(SimNode::isAside);
     assertThat(old).as("joins the old history").noneMatch(each -> haveConnected(each, recovering));
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
   }
 
   @Test
@@ -172,7 +163,7 @@ final class WrongHolderTest extends OperatorFixture {
     SimNode lost = create("raft");
     add("n2", "b");
     SimNode replaced = add("n3", "c");
-    SimNode recovering = prepare(lost);
+    SimNode recovering = prepareReplacement(lost);
     inventory.members.put(lost.id(), lost);
     add("n4", "d");
     admin.remove(replaced);
@@ -181,7 +172,7 @@ final class WrongHolderTest extends OperatorFixture {
 
     fleet.start(recovering);
 
-    assertThatCode(() -> admin.awaitCaughtUp(inventory.intact())).doesNotThrowAnyException();
+    assertThatCode(() -> admin.awaitCaughtUp(members())).doesNotThrowAnyException();
   }
 
   @ParameterizedTest
@@ -191,13 +182,13 @@ final class WrongHolderTest extends OperatorFixture {
 
     fleet.start(recovering);
 
-    assertThatCode(() -> admin.awaitCaughtUp(inventory.intact())).doesNotThrowAnyException();
+    assertThatCode(() -> admin.awaitCaughtUp(members())).doesNotThrowAnyException();
   }
 
   /** Returns a prepared directory whose file lists only n2 and n3, which n4 and n5 replace. */
   private SimNode prepareAndReplaceTheOthers(SimNode lost) {
-    List<SimNode> replaced = List.of(add("n2", "b"), add("n3", "c"));
-    SimNode recovering = prepare(lost);
+    List<SimNode> replaced = addTwo();
+    SimNode recovering = prepareReplacement(lost);
     inventory.members.put(lost.id(), lost);
     add("n4", "d");
     add("n5", "e");
@@ -211,9 +202,8 @@ final class WrongHolderTest extends OperatorFixture {
   @Test
   void replacementFindsTheMembersThatWereAddedAfterASwitch() {
     SimNode lost = create("raft");
-    admin.switchBackend(fleet.backends().newDefaultSpec("paxos"), inventory.intact());
-    add("n2", "b");
-    add("n3", "c");
+    switchBackend("paxos", members());
+    addTwo();
 
     assertThatCode(() -> loseDisk(lost)).doesNotThrowAnyException();
   }
@@ -224,13 +214,12 @@ final class WrongHolderTest extends OperatorFixture {
     SimNode old = add("n2", "b");
     add("n3", "c");
     RecoveryTools.Backup backup = admin.backUp(first);
-    admin.switchBackend(fleet.backends().newDefaultSpec("vsr"), inventory.intact());
-    inventory.intact().forEach(fleet::stop);
-    inventory.backend = fleet.backends().newDefaultSpec("raft");
+    switchBackend("vsr", members());
+    members().forEach(fleet::stop);
+    inventory.selectBackend("raft");
     SimNode restored = restoreAlone(backup, "n1", "a");
-    add("n2", "b");
-    add("n3", "c");
-    inventory.intact().forEach(fleet::stop);
+    addTwo();
+    members().forEach(fleet::stop);
     fleet.start(old);
     run(Fleet.SECOND);
     SimNode recovering = replaceDisk(restored);
@@ -240,7 +229,7 @@ final class WrongHolderTest extends OperatorFixture {
     run(20 * Fleet.SECOND);
 
     assertThat(Replicas.generation(recovering)).as("follows the old switch").isZero();
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
   }
 
   @ParameterizedTest
@@ -253,37 +242,35 @@ final class WrongHolderTest extends OperatorFixture {
     add("n4", "d");
     admin.remove(replaced);
     fleet.stop(replaced);
-    admin.switchBackend(fleet.backends().newDefaultSpec(backend), inventory.intact());
+    switchBackend(backend, members());
     fleet.stop(lost);
     inventory.members.put(lost.id(), recovering);
 
     damage.recoverLostDisk(recovering);
     fleet.start(recovering);
 
-    assertThatCode(() -> admin.awaitCaughtUp(inventory.intact())).doesNotThrowAnyException();
+    assertThatCode(() -> admin.awaitCaughtUp(members())).doesNotThrowAnyException();
   }
 
   @Test
   void replacementRejectsAnOldMajorityAtItsConfiguredAddresses() throws Backend.CannotRecover {
     SimNode lost = create("raft");
-    List<SimNode> old = List.of(add("n2", "b"), add("n3", "c"));
+    List<SimNode> old = addTwo();
     force(lost);
-    add("n2", "b");
-    add("n3", "c");
-    SimNode recovering = replaceDisk(lost);
-    damage.recoverLostDisk(recovering);
+    addTwo();
+    SimNode recovering = prepareReplacement(lost);
 
     startApart(recovering, old.getFirst(), old.getLast());
     run(5 * Fleet.SECOND);
 
     assertThat(old).as("joins the old history").noneMatch(each -> haveConnected(each, recovering));
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
   }
 
   @Test
   void oldMachinesWithoutAQuorumDoNotConfirmTheHistory() throws Backend.CannotRecover {
     SimNode lost = create("raft");
-    List<SimNode> old = List.of(add("n2", "b"), add("n3", "c"));
+    List<SimNode> old = addTwo();
     add("n4", "d");
 
     recoverAmong(lost, old);
@@ -292,7 +279,7 @@ final class WrongHolderTest extends OperatorFixture {
   @Test
   void oldMajorityDoesNotMisleadAFileWithGroupId() throws Backend.CannotRecover {
     SimNode lost = create("raft");
-    List<SimNode> old = List.of(add("n2", "b"), add("n3", "c"));
+    List<SimNode> old = addTwo();
     inventory.writesGroupId = true;
 
     recoverAmong(lost, old);
@@ -300,13 +287,11 @@ final class WrongHolderTest extends OperatorFixture {
 
   @Test
   void oldCopyOfADirectoryStops() {
-    create("raft");
-    add("n2", "b");
-    SimNode original = add("n3", "c");
+    SimNode original = createThree("raft", "n3");
     fleet.stop(original);
     SimDisk.Copy copy = original.disk().copy();
     fleet.start(original);
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
     SimNode outdated = fleet.provision(original.id(), "c", fleet.file(original));
     outdated.disk().putBack(copy);
 
@@ -314,14 +299,12 @@ final class WrongHolderTest extends OperatorFixture {
     run(2 * Fleet.SECOND);
 
     assertThat(outdated.isAside()).as("the old copy stops").isTrue();
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
   }
 
   @Test
   void emptyDirectoryWithJoinDoesNotGetTheNameOfAVoter() {
-    create("raft");
-    add("n2", "b");
-    SimNode original = add("n3", "c");
+    SimNode original = createThree("raft", "n3");
     SimNode empty = substitute(original);
     fleet.setFile(empty, fleet.file(original));
 
@@ -350,8 +333,7 @@ final class WrongHolderTest extends OperatorFixture {
     SimNode first = create("raft");
     SimNode lagging = add("n2", "b");
     SimNode replaced = add("n3", "c");
-    fleet.stop(lagging);
-    inventory.inTransit = lagging;
+    keepStopped(lagging);
     SimNode added = add("n4", "d");
     admin.remove(replaced);
     admin.awaitCaughtUp(List.of(first, added));
@@ -365,21 +347,18 @@ final class WrongHolderTest extends OperatorFixture {
 
   @Test
   void newMemberWithAnIncompleteLogAvoidsAPeerThatMissedItsAddition() {
-    create("raft");
-    add("n2", "b");
-    SimNode lagging = add("n3", "c");
+    SimNode lagging = createThree("raft", "n3");
     SimNode predecessor = add("n4", "d");
-    fleet.stop(lagging);
-    inventory.inTransit = lagging;
+    keepStopped(lagging);
     admin.remove(predecessor);
     SimNode added = joining("n4", "d");
     fleet.start(added);
     var change = new ChangeRequest(new MemberChange.Add(added.id(), "d", false), null, true);
     AdminClient.send(admin.leaders().getFirst(), new AdminCommand.ChangeMembers(change));
-    long deadlineNanos = fleet.world().now() + 5 * Fleet.SECOND;
+    long deadlineNanos = world.now() + 5 * Fleet.SECOND;
     BooleanSupplier isRecorded =
         () -> Replicas.status(added).report().roster().holderOf(added.id()) != 0;
-    assertThat(fleet.world().runUntil(isRecorded, deadlineNanos)).isTrue();
+    assertThat(world.runUntil(isRecorded, deadlineNanos)).isTrue();
 
     startApart(added, lagging);
     run(2 * Fleet.SECOND);
@@ -390,11 +369,10 @@ final class WrongHolderTest extends OperatorFixture {
   /** Recovers a disk of a new history while old machines hold the addresses of both peers. */
   private void recoverAmong(SimNode lost, List<SimNode> old) throws Backend.CannotRecover {
     force(lost);
-    add("n2", "b");
-    add("n3", "c");
+    addTwo();
     fleet.stop(lost);
     SimNode recovering = replaceDisk(lost);
-    inventory.intact().forEach(fleet::stop);
+    members().forEach(fleet::stop);
     old.forEach(fleet::start);
     run(Fleet.SECOND);
 
@@ -403,21 +381,13 @@ final class WrongHolderTest extends OperatorFixture {
     run(5 * Fleet.SECOND);
 
     assertThat(recovering.isUp()).as("the recovery has found a group").isFalse();
-    admin.awaitCaughtUp(inventory.intact());
-  }
-
-  private SimNode prepare(SimNode lost) {
-    SimNode empty = replaceDisk(lost);
-    damage.recoverLostDisk(empty);
-    return empty;
+    admin.awaitCaughtUp(members());
   }
 
   @Test
   void survivorWhoseMembersFileIsAheadOfItsLogForgetsItsPeers() throws Backend.CannotRecover {
-    create("raft");
-    add("n2", "b");
-    SimNode survivor = add("n3", "c");
-    survivor.disk().stallUntil(fleet.world().now() + 10 * Fleet.SECOND);
+    SimNode survivor = createThree("raft", "n3");
+    survivor.disk().stallUntil(world.now() + 10 * Fleet.SECOND);
     admin.sleep(Fleet.SECOND);
     admin.add(joining("n4", "d"), true);
     assertThat(survivor.membership().configurationSlot())
@@ -455,26 +425,23 @@ final class WrongHolderTest extends OperatorFixture {
     admin.remove(former);
     admin.sleep(5 * Fleet.SECOND);
 
-    assertThat(NodeLocation.of(last).known().values()).containsExactly("a", "c");
+    assertThat(last.location().known().values()).containsExactly("a", "c");
   }
 
   @Test
   void initialVsrMemberThatIsStartedWithJoinCausesNoMessageStorm() {
-    inventory.backend = fleet.backends().newDefaultSpec("vsr");
+    inventory.selectBackend("vsr");
     inventory.beginHistory();
     for (String name : List.of("n1", "n2", "n3")) {
       inventory.members.put(NodeId.of(name), joining(name, name));
     }
-    for (SimNode member : inventory.intact().subList(0, 2)) {
+    for (SimNode member : members().subList(0, 2)) {
       fleet.setFile(member, inventory.currentFile().withGroupId(GroupIdentity.of(1)));
-      new RecoveryTools(fleet, random).initialize(member);
+      tools.initialize(member);
     }
-    inventory.intact().forEach(fleet::start);
+    members().forEach(fleet::start);
 
-    assertThat(
-            fleet
-                .world()
-                .runUntil(() -> fleet.cluster().network().sent() > 2_000, 3 * Fleet.SECOND))
+    assertThat(world.runUntil(() -> fleet.cluster().network().sent() > 2_000, 3 * Fleet.SECOND))
         .as("message storm")
         .isFalse();
     assertThat(fleet.cluster().leader()).isNotNull();

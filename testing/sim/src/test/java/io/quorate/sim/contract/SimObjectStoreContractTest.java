@@ -27,8 +27,7 @@ final class SimObjectStoreContractTest {
   final class WithFaults extends ObjectStoreContract {
     @Override
     public ObjectStoreHarness bucket() {
-      Bucket bucket =
-          new Bucket(new StoreOptions(1_000_000, 5_000_000, 0.1, 100_000_000, 0.3, 3, false));
+      Bucket bucket = new Bucket(new StoreOptions(1_000_000, 5_000_000, 0.1, 100_000_000, 0.3, 3));
       bucket.store.faults().slow("p.2", 50_000_000);
       return bucket;
     }

@@ -60,7 +60,8 @@ public final class BackendCatalog {
     return Objects.requireNonNull(remote, "no backend can create a log in an object store");
   }
 
-  BackendSpec randomSpec(SimRandom random) {
+  /** Returns a random backend with random settings. */
+  public BackendSpec randomSpec(SimRandom random) {
     return randomSpec(random.pick(names()), random);
   }
 

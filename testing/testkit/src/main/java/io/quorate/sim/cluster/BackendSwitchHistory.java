@@ -113,7 +113,6 @@ final class BackendSwitchHistory {
     world.trace(
         TraceKind.LIFE,
         "world",
-        null,
         "switch "
             + seal.generation()
             + " from "

@@ -53,22 +53,22 @@ public record ClusterOptions(
 
   /** Returns a copy with the given runtime limits. */
   public ClusterOptions withLimits(RuntimeLimits other) {
-    return with(nodes, peerLink, other, store);
+    return with(nodes, peerLink, clientLink, other, sessionLimits, store);
   }
 
   /** Returns a copy with the given number of replicas. */
   public ClusterOptions withNodes(int other) {
-    return with(other, peerLink, limits, store);
+    return with(other, peerLink, clientLink, limits, sessionLimits, store);
   }
 
   /** Returns a copy with the given profile for links between replicas. */
   public ClusterOptions withPeerLink(LinkProfile other) {
-    return with(nodes, other, limits, store);
+    return with(nodes, other, clientLink, limits, sessionLimits, store);
   }
 
   /** Returns a copy with the given object store options. */
   public ClusterOptions withStore(StoreOptions other) {
-    return with(nodes, peerLink, limits, other);
+    return with(nodes, peerLink, clientLink, limits, sessionLimits, other);
   }
 
   /**
@@ -76,27 +76,63 @@ public record ClusterOptions(
    * least twice that size.
    */
   public ClusterOptions withCommandBytesMax(int bytes) {
-    RuntimeLimits original = limits;
+    long inFlight = Math.max(limits.inFlightBytesMax(), 2L * bytes);
     return withLimits(
-        new RuntimeLimits(
-            bytes,
-            Math.max(original.inFlightBytesMax(), 2L * bytes),
-            original.batchBytesMax(),
-            original.batchCommandsMax(),
-            original.readsWaitingMax(),
-            original.readTimeout(),
-            original.inboxMessagesMax(),
-            original.applyBacklogBytesMax(),
-            original.snapshotEveryLogBytes(),
-            original.snapshotsKept(),
-            original.tailBytesMax(),
-            original.sessionsMax(),
-            original.sessionExpireAfter(),
-            original.scrubEvery()));
+        resize(limits, bytes, inFlight, limits.batchBytesMax(), limits.batchCommandsMax()));
+  }
+
+  /** Returns a copy with the given batch limits. */
+  public ClusterOptions withBatches(int bytes, int commands) {
+    return withLimits(
+        resize(limits, limits.commandBytesMax(), limits.inFlightBytesMax(), bytes, commands));
+  }
+
+  static RuntimeLimits resize(
+      RuntimeLimits original,
+      int commandBytes,
+      long inFlightBytes,
+      int batchBytes,
+      int batchCommands) {
+    return new RuntimeLimits(
+        commandBytes,
+        inFlightBytes,
+        batchBytes,
+        batchCommands,
+        original.readsWaitingMax(),
+        original.readTimeout(),
+        original.inboxMessagesMax(),
+        original.applyBacklogBytesMax(),
+        original.snapshotEveryLogBytes(),
+        original.snapshotsKept(),
+        original.tailBytesMax(),
+        original.sessionsMax(),
+        original.sessionExpireAfter(),
+        original.scrubEvery());
   }
 
   /** Returns a copy with the given session limits. */
   public ClusterOptions withSessionLimits(SessionLimits other) {
+    return with(nodes, peerLink, clientLink, limits, other, store);
+  }
+
+  /** Returns a copy in which replicas, clients and the object store are about 10 ms apart. */
+  public ClusterOptions withDistantNetwork() {
+    return with(
+        nodes,
+        LinkProfile.DISTANT,
+        LinkProfile.DISTANT,
+        limits,
+        sessionLimits,
+        StoreOptions.DISTANT);
+  }
+
+  private ClusterOptions with(
+      int nodes,
+      LinkProfile peerLink,
+      LinkProfile clientLink,
+      RuntimeLimits limits,
+      SessionLimits sessionLimits,
+      StoreOptions store) {
     return new ClusterOptions(
         nodes,
         peerLink,
@@ -107,39 +143,7 @@ public record ClusterOptions(
         clockPpmMax,
         clockOffsetMaxNanos,
         limits,
-        other,
+        sessionLimits,
         store);
-  }
-
-  /** Returns a copy in which replicas, clients and the object store are about 10 ms apart. */
-  public ClusterOptions withDistantNetwork() {
-    return new ClusterOptions(
-        nodes,
-        LinkProfile.DISTANT,
-        LinkProfile.DISTANT,
-        syncLeastNanos,
-        syncMeanNanos,
-        turnMeanNanos,
-        clockPpmMax,
-        clockOffsetMaxNanos,
-        limits,
-        sessionLimits,
-        StoreOptions.DISTANT);
-  }
-
-  private ClusterOptions with(
-      int number, LinkProfile peers, RuntimeLimits other, StoreOptions bucket) {
-    return new ClusterOptions(
-        number,
-        peers,
-        clientLink,
-        syncLeastNanos,
-        syncMeanNanos,
-        turnMeanNanos,
-        clockPpmMax,
-        clockOffsetMaxNanos,
-        other,
-        sessionLimits,
-        bucket);
   }
 }

@@ -86,7 +86,7 @@ public final class DeploymentTracker {
   public void onActivated(NodeId node, long index, int to) {
     active = Math.max(active, to);
     world.coverage().hit("upgrade.activated");
-    world.trace(TraceKind.LIFE, node.value(), null, "activates version " + to, index);
+    world.trace(TraceKind.LIFE, node.value(), "activates version " + to, index);
   }
 
   /**

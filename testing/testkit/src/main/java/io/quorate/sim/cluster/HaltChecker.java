@@ -44,7 +44,7 @@ final class HaltChecker implements ProcessChecker {
 
   @Override
   public void onExcluded(String reason) {
-    world.coverage().hit("node.stands aside");
+    world.coverage().hit("node.excluded");
     node.trace("is excluded from the quorum: " + reason);
     if (oracle.isRemoved(node.id())) {
       world.coverage().hit("members.removed stops");

@@ -20,7 +20,6 @@ import io.quorate.core.verify.PeerMessageCodec;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.disk.SimLogStore;
 import io.quorate.sim.disk.SimSnapshotStore;
-import io.quorate.sim.net.PeerConnections;
 import io.quorate.sim.net.SimTransport;
 import io.quorate.sim.objectstore.SimObjectStore;
 import io.quorate.sim.oracle.CoreObserver;
@@ -100,7 +99,7 @@ final class NodeBackendComponents {
             new PeerMessageCodec(next.backend().codec()),
             crashSwitch,
             (to, message) -> onMessageSent(rules, to, message));
-    ownTransport.requireAgreement(agreement);
+    ownTransport.connections().requireAgreement(agreement);
     transport = ownTransport;
     connector =
         new PeerConnector(
@@ -108,7 +107,7 @@ final class NodeBackendComponents {
             node,
             ownTransport,
             node.process().addresses().atStart(id, initial.contacts(), initial.dialedMembers()));
-    PeerConnections.of(ownTransport).useRoutes(connector);
+    ownTransport.connections().useRoutes(connector);
     if (!cluster.isOperated() && next.usesObjectStore()) {
       ownTransport.knowsOnly(initial.contacts());
     }
@@ -240,7 +239,7 @@ final class NodeBackendComponents {
   boolean wasStarted() {
     return transport != null
         && members != null
-        && (members.awaitsGroupId() || PeerConnections.of(transport).wasStarted());
+        && (members.awaitsGroupId() || transport.connections().wasStarted());
   }
 
   /** Returns the membership of the last backend that was started, even if it has stopped. */

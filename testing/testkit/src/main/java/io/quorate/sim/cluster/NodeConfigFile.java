@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The configuration file of a {@link SimNode}. Unless a test writes one, it follows the cluster.
  */
-final class NodeConfigFile {
+public final class NodeConfigFile {
   private final SimCluster cluster;
   private final SimNode node;
   private final NodeId id;
@@ -36,12 +36,9 @@ final class NodeConfigFile {
     return namesAllStores;
   }
 
-  void nameOnlySelectedStore() {
-    namesAllStores = false;
-  }
-
-  void nameAllStores() {
-    namesAllStores = true;
+  /** Sets whether the file has all buckets, or only that of the selected backend. */
+  public void nameAllStores(boolean all) {
+    namesAllStores = all;
   }
 
   boolean isWritten() {

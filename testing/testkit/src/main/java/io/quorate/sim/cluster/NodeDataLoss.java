@@ -15,7 +15,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Replaces the disk of a {@link SimNode}, and tracks whether its replica has lost data. */
-final class NodeDataLoss {
+public final class NodeDataLoss {
   private final SimCluster cluster;
   private final World world;
   private final SimNode node;
@@ -76,12 +76,14 @@ final class NodeDataLoss {
     }
   }
 
-  boolean isRejoiningAfterWipe() {
+  /** Returns true if the disk was wiped, and no peer has admitted the replica since. */
+  public boolean isRejoiningAfterWipe() {
     Membership known = node.membership();
     return wiped && known != null && (!known.isMember() || known.awaitsGroupId());
   }
 
-  boolean isEmptyAfterWipe() {
+  /** Like {@link #isRejoiningAfterWipe}, but also true if the replica is down in that state. */
+  public boolean isEmptyAfterWipe() {
     return node.isUp() ? isRejoiningAfterWipe() : stoppedEmpty;
   }
 
@@ -239,7 +241,8 @@ final class NodeDataLoss {
     return awaitsRecovery;
   }
 
-  void setAwaitsRecovery(boolean awaits) {
+  /** Prevents a start while {@code recover --lost-disk} has not succeeded. */
+  public void setAwaitsRecovery(boolean awaits) {
     awaitsRecovery = awaits;
   }
 
@@ -247,7 +250,8 @@ final class NodeDataLoss {
     return tombstone;
   }
 
-  void setTombstone(Tombstone left) {
+  /** Gives an empty disk what a destroyed group has left on it. */
+  public void setTombstone(Tombstone left) {
     tombstone = left;
   }
 }

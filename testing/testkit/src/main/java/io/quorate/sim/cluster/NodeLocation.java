@@ -4,7 +4,6 @@ package io.quorate.sim.cluster;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.MemberAddresses;
-import io.quorate.sim.net.PeerConnections;
 import io.quorate.sim.net.SimTransport;
 import java.util.Map;
 import java.util.SortedMap;
@@ -32,11 +31,6 @@ public final class NodeLocation {
       listed.put(
           member, node.isInitialMember() ? member + ":1" : cluster.node(member).location().address);
     }
-  }
-
-  /** Returns the location of a machine. */
-  public static NodeLocation of(SimNode node) {
-    return node.location();
   }
 
   /** Returns the address that the replica announces. */
@@ -108,7 +102,7 @@ public final class NodeLocation {
       return node;
     }
     SimTransport transport = node.backend().transport();
-    NodeId machine = transport == null ? null : PeerConnections.of(transport).destinationOf(name);
+    NodeId machine = transport == null ? null : transport.connections().destinationOf(name);
     return machine == null ? null : cluster.node(machine);
   }
 

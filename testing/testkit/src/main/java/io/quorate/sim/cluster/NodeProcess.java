@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Starts and stops the process of a {@link SimNode}, and passes calls to it. */
-final class NodeProcess {
+public final class NodeProcess {
   static final long RESTART_MEAN_NANOS = 1_000_000_000;
 
   private final SimCluster cluster;
@@ -75,7 +75,8 @@ final class NodeProcess {
     return startRefusal;
   }
 
-  boolean isPoweredOn() {
+  /** Returns true if the machine is running, or will restart by itself. */
+  public boolean isPoweredOn() {
     return poweredOn;
   }
 
@@ -97,7 +98,8 @@ final class NodeProcess {
     staysHalted |= withoutRestart;
   }
 
-  void forbidHalt() {
+  /** Makes any further halt of a repaired machine a failure. */
+  public void forbidHalt() {
     mayHalt = false;
   }
 
@@ -125,7 +127,6 @@ final class NodeProcess {
     world.trace(
         TraceKind.LIFE,
         node.machine().value(),
-        null,
         runNumber == 1 ? "starts" : "starts again",
         runNumber);
     try {
@@ -186,8 +187,7 @@ final class NodeProcess {
         stopping,
         () ->
             node.lifecycle()
-                .prepareShutdown(
-                    ApplyOptions.SHUTDOWN_HASH_TIMEOUT, () -> world.after(0, exit::run)));
+                .prepareShutdown(ApplyOptions.SHUTDOWN_HASH_TIMEOUT, () -> world.after(0, exit)));
   }
 
   void dispatchTo(int process, Runnable task) {
@@ -206,7 +206,7 @@ final class NodeProcess {
     cluster.nodes().stream()
         .filter(node::canReach)
         .forEach(peer -> peer.loseConnection(node.machine()));
-    world.after(0, then::run);
+    world.after(0, then);
   }
 
   void stop() {

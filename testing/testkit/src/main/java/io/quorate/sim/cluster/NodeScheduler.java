@@ -2,15 +2,18 @@
 
 package io.quorate.sim.cluster;
 
+import io.quorate.core.apply.FatalApplyException;
+import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.SimRandom;
+import io.quorate.sim.world.SimulatedCrash;
 import io.quorate.sim.world.World;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Decides when the actors of a {@link SimNode} run, and simulates pauses of its process. */
-final class NodeScheduler {
+public final class NodeScheduler implements SimActorHost.HostMachine {
   /** How often a held state machine checks for an early release. */
   private static final long HOLD_STEP_NANOS = 100_000_000;
 
@@ -35,7 +38,7 @@ final class NodeScheduler {
 
   /** Creates the actor host for a new process. */
   SimActorHost newHost() {
-    host = new SimActorHost(world, node.clock(), node);
+    host = new SimActorHost(world, node.clock(), this);
     return host;
   }
 
@@ -77,7 +80,7 @@ final class NodeScheduler {
     }
     paused = true;
     this.ioContinues = ioContinues;
-    world.trace(TraceKind.LIFE, node.machine().value(), null, "pauses", 0);
+    world.trace(TraceKind.LIFE, node.machine().value(), "pauses", 0);
     SimActorHost running = host;
     if (running != null) {
       running.pause(this::isInsideTurn);
@@ -98,17 +101,18 @@ final class NodeScheduler {
     }
     paused = false;
     world.coverage().hit("node.resumed");
-    world.trace(TraceKind.LIFE, node.machine().value(), null, "resumes", 0);
+    world.trace(TraceKind.LIFE, node.machine().value(), "resumes", 0);
     SimActorHost running = host;
     if (running != null) {
       running.resume(() -> random.below(200_000));
     }
     while (!deferred.isEmpty()) {
-      world.after(random.below(50_000), deferred.removeFirst()::run);
+      world.after(random.below(50_000), deferred.removeFirst());
     }
   }
 
-  long delayNanos(String actor) {
+  @Override
+  public long delayNanos(String actor) {
     ClusterOptions options = cluster.options();
     if (actor.endsWith("-verify")) {
       return 1_000 + verifierRandom.exponential(options.turnMeanNanos());
@@ -122,15 +126,18 @@ final class NodeScheduler {
     return 1_000 + random.exponential(options.turnMeanNanos());
   }
 
-  void holdApply(long untilNanos) {
+  /** Keeps the state machine of this process busy until the given time, as a long restore does. */
+  public void holdApply(long untilNanos) {
     applyHeldUntilNanos = untilNanos;
   }
 
-  boolean isApplyHeld() {
+  /** Returns true while {@link #holdApply} is in effect. */
+  public boolean isApplyHeld() {
     return applyHeldUntilNanos > world.now();
   }
 
-  long heldUntilNanos(String actor) {
+  @Override
+  public long heldUntilNanos(String actor) {
     if (isApplyHeld() && actor.endsWith("-apply")) {
       return Math.min(applyHeldUntilNanos, world.now() + HOLD_STEP_NANOS);
     }
@@ -139,7 +146,8 @@ final class NodeScheduler {
     return writes ? node.disk().stalledUntilNanos() : 0;
   }
 
-  boolean frozen(String actor) {
+  @Override
+  public boolean frozen(String actor) {
     if (!paused) {
       return false;
     }
@@ -148,5 +156,21 @@ final class NodeScheduler {
       return false;
     }
     return true;
+  }
+
+  @Override
+  public void onPowerCut(SimulatedCrash cut) {
+    node.process().onPowerCut(cut);
+  }
+
+  @Override
+  public void onFailure(String actor, Throwable failure) {
+    // A backend switch restores a snapshot in its own actor, so that may fail too.
+    if (failure instanceof StorageFault) {
+      world.coverage().hit("node.halted by storage");
+    } else if (!(failure instanceof FatalApplyException
+        && node.process().mayHalt(String.valueOf(failure.getMessage())))) {
+      world.fail(failure, actor + " failed: " + ExceptionFormatter.describe(failure));
+    }
   }
 }

@@ -5,18 +5,25 @@ package io.quorate.sim.cluster;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.QueryContext;
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.apply.StateMachineWrapper;
 import java.util.function.LongConsumer;
 
 /** A state machine wrapper that notifies a listener before each command and query. */
-class ObservedStateMachine extends ForwardingStateMachine {
+class ObservedStateMachine implements StateMachineWrapper {
+  private final StateMachine machine;
   private final LongConsumer onCommand;
   private final Runnable onQuery;
 
   /** Creates a wrapper whose {@code onCommand} receives the index of each command. */
   ObservedStateMachine(StateMachine machine, LongConsumer onCommand, Runnable onQuery) {
-    super(machine);
+    this.machine = machine;
     this.onCommand = onCommand;
     this.onQuery = onQuery;
+  }
+
+  @Override
+  public final StateMachine wrapped() {
+    return machine;
   }
 
   @Override

@@ -5,7 +5,6 @@ package io.quorate.sim.cluster;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberAddresses;
-import io.quorate.sim.net.PeerConnections;
 import io.quorate.sim.net.PeerRoutes;
 import io.quorate.sim.net.SimTransport;
 import io.quorate.sim.world.SimRandom;
@@ -59,7 +58,7 @@ final class PeerConnector implements PeerRoutes {
 
   @Override
   public void onPowerCut(SimulatedCrash cut) {
-    node.onPowerCut(cut);
+    node.process().onPowerCut(cut);
   }
 
   @Override
@@ -78,7 +77,7 @@ final class PeerConnector implements PeerRoutes {
     // A replica that missed a switch looks for the new backend once it has lost its leader.
     boolean switchable = cluster.isSwitchable();
     if (switchable && !node.isPaused()) {
-      own.expireConnections();
+      own.connections().expire();
     }
     if (isExclusive()) {
       // The order of the calls decides which machine gets a name.
@@ -104,13 +103,14 @@ final class PeerConnector implements PeerRoutes {
   }
 
   private void dialSoon(NodeId peer) {
-    if (!peer.equals(node.id()) && PeerConnections.of(own).destinationOf(peer) == null) {
+    if (!peer.equals(node.id()) && own.connections().destinationOf(peer) == null) {
       cluster.world().after(random.below(DIAL_NANOS_MAX), () -> dial(peer));
     }
   }
 
   private boolean dial(NodeId peer) {
     SimNode found = node.location().reach(node.location().addressOf(peer, addresses));
-    return found != null && isRunning() && own.connect(peer, found.backend().transport());
+    SimTransport other = found == null ? null : found.backend().transport();
+    return other != null && isRunning() && own.connections().connect(peer, other.connections());
   }
 }

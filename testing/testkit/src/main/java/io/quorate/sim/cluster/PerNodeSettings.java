@@ -129,7 +129,8 @@ public final class PerNodeSettings {
     restoreObserver.accept(node);
   }
 
-  void useShippedSettings() {
+  /** Applies the {@link ShippedSettings} to a cluster that has not started yet. */
+  public void useShippedSettings() {
     shipped = true;
     eventRetention = EventRetentionConfig.DEFAULT;
   }
@@ -142,20 +143,12 @@ public final class PerNodeSettings {
     if (shipped) {
       return ShippedSettings.limits(needs, common);
     }
-    return new RuntimeLimits(
-        commandBytesMax.getOrDefault(node, common.commandBytesMax()),
+    int commandBytes = commandBytesMax.getOrDefault(node, common.commandBytesMax());
+    return ClusterOptions.resize(
+        common,
+        commandBytes,
         common.inFlightBytesMax(),
         common.batchBytesMax(),
-        common.batchCommandsMax(),
-        common.readsWaitingMax(),
-        common.readTimeout(),
-        common.inboxMessagesMax(),
-        common.applyBacklogBytesMax(),
-        common.snapshotEveryLogBytes(),
-        common.snapshotsKept(),
-        common.tailBytesMax(),
-        common.sessionsMax(),
-        common.sessionExpireAfter(),
-        common.scrubEvery());
+        common.batchCommandsMax());
   }
 }

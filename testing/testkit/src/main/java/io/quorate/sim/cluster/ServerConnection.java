@@ -19,7 +19,7 @@ final class ServerConnection implements ReplySink {
   /** The network path for responses. */
   interface ResponseChannel {
     /** Sends a response, which may be lost. */
-    void send(long sizeBytes, World.Action arrival);
+    void send(long sizeBytes, Runnable arrival);
   }
 
   /** A pending request, with the callback and correlation tag for its response. */

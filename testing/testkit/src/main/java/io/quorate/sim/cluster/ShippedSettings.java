@@ -10,11 +10,6 @@ import java.time.Duration;
 public final class ShippedSettings {
   private ShippedSettings() {}
 
-  /** Applies these settings to a cluster that has not started yet. */
-  public static void applyTo(SimCluster cluster) {
-    cluster.settings().useShippedSettings();
-  }
-
   /** Returns the runtime limits, of which a backend may set the batch sizes. */
   public static RuntimeLimits limits(Backend.Needs needs) {
     return limits(needs, RuntimeLimits.DEFAULT);
@@ -23,20 +18,12 @@ public final class ShippedSettings {
   /** Keeps larger size limits of a plan, which a user's commands may need. */
   static RuntimeLimits limits(Backend.Needs needs, RuntimeLimits planned) {
     RuntimeLimits base = RuntimeLimits.DEFAULT;
-    return new RuntimeLimits(
-        Math.max(base.commandBytesMax(), planned.commandBytesMax()),
-        Math.max(base.inFlightBytesMax(), planned.inFlightBytesMax()),
-        needs.batchBytesMax() > 0 ? needs.batchBytesMax() : base.batchBytesMax(),
-        needs.batchCommandsMax() > 0 ? needs.batchCommandsMax() : base.batchCommandsMax(),
-        base.readsWaitingMax(),
-        base.readTimeout(),
-        base.inboxMessagesMax(),
-        base.applyBacklogBytesMax(),
-        base.snapshotEveryLogBytes(),
-        base.snapshotsKept(),
-        base.tailBytesMax(),
-        base.sessionsMax(),
-        base.sessionExpireAfter(),
-        Duration.ofHours(24));
+    return ClusterOptions.resize(
+            base,
+            Math.max(base.commandBytesMax(), planned.commandBytesMax()),
+            Math.max(base.inFlightBytesMax(), planned.inFlightBytesMax()),
+            needs.batchBytesMax() > 0 ? needs.batchBytesMax() : base.batchBytesMax(),
+            needs.batchCommandsMax() > 0 ? needs.batchCommandsMax() : base.batchCommandsMax())
+        .withScrubEvery(Duration.ofHours(24));
   }
 }

@@ -27,10 +27,14 @@ public final class SimActorHost implements ActorHost {
     long delayNanos(String actor);
 
     /** Returns the virtual time before which the actor must not run. */
-    long heldUntilNanos(String actor);
+    default long heldUntilNanos(String actor) {
+      return 0;
+    }
 
     /** Returns true if the actor must wait for {@link SimActorHost#resume}. */
-    boolean frozen(String actor);
+    default boolean frozen(String actor) {
+      return false;
+    }
 
     /** Called when a simulated power failure interrupts a running actor. */
     void onPowerCut(SimulatedCrash crash);
@@ -62,7 +66,7 @@ public final class SimActorHost implements ActorHost {
 
   @Override
   public Runnable schedule(long delayNanos, Runnable task) {
-    return world.after(delayNanos, task::run)::cancel;
+    return world.after(delayNanos, task)::cancel;
   }
 
   /** Stops all actors immediately, as a power failure does. */

@@ -25,11 +25,6 @@ public final class SimAddresses {
     this.world = world;
   }
 
-  /** Returns the addresses of a cluster. */
-  public static SimAddresses of(SimCluster cluster) {
-    return cluster.addresses();
-  }
-
   /** Returns an IP address that was never used. */
   public String newIp() {
     allocated++;

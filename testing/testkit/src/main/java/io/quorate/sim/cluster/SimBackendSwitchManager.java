@@ -2,11 +2,9 @@
 
 package io.quorate.sim.cluster;
 
-import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.sim.objectstore.SimBucket;
-import io.quorate.sim.world.SimRandom;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +17,8 @@ import org.jspecify.annotations.Nullable;
  * and counts as a lost disk once a switch is being checked. Voters that are still empty count too.
  * On S3, {@code old-copy} restores no copy from before the last switch.
  */
-public final class SimBackendSwitchManager implements AutoCloseable {
-  private final SimCluster cluster;
+public final class SimBackendSwitchManager extends SwitchSupport {
   private final BackendSwitchHistory history;
-  private final SwitchSupport support;
 
   /**
    * Attaches to a cluster that has not started yet.
@@ -32,18 +28,17 @@ public final class SimBackendSwitchManager implements AutoCloseable {
    */
   public SimBackendSwitchManager(
       SimCluster cluster, List<SimPlugin> plugins, BiConsumer<SimNode, BackendSwitchStep> steps) {
-    this.cluster = cluster;
+    super(cluster);
 
     history = new BackendSwitchHistory(cluster, plugins);
-    support = new SwitchSupport(cluster, history.catalog());
-    support.setListener(steps);
+    setListener(steps);
     SimBucket bucket = new SimBucket(cluster.world(), cluster.options().store());
     bucket.watch(history.catalog().bucketInvariant());
     cluster.enableSwitching(this::newEnvironment, history::spec, bucket);
   }
 
-  private SimReplicaEnvironment newEnvironment(SimNode node, SimNode.ProcessContext context) {
-    SwitchSupport.PerProcess process = support.start(node, context);
+  @Override
+  ProcessChecker newChecker(SimNode node, PerProcess process) {
     if (node.disk().configuredGeneration() < 0) {
       // A new machine is sometimes configured with the initial backend, which may be outdated. A
       // machine whose disk was replaced is configured with the current backend by default.
@@ -51,13 +46,7 @@ public final class SimBackendSwitchManager implements AutoCloseable {
           node.runNumber() == 1 && process.random.coin() && !node.config().isWritten();
       node.disk().configure(outdated ? 0 : history.generationOf(node.configFile().backend()));
     }
-    return new SimReplicaEnvironment(
-        cluster, node, context, new BackendSwitchChecker(cluster, node, history, process), process);
-  }
-
-  /** Reports that a switch has reached a step on the given node. */
-  public void onStep(SimNode node, BackendSwitchStep step) {
-    support.onStep(node, step);
+    return new BackendSwitchChecker(cluster, node, history, process);
   }
 
   /** Checks that a switch that was acknowledged to the operator matches the committed seal. */
@@ -65,9 +54,9 @@ public final class SimBackendSwitchManager implements AutoCloseable {
     history.checkSuccessor("the operator", seal.generation(), seal.successor());
   }
 
-  /** Returns a random backend with random settings. */
-  public BackendSpec randomBackend(SimRandom random) {
-    return history.catalog().randomSpec(random);
+  @Override
+  public BackendCatalog catalog() {
+    return history.catalog();
   }
 
   /** Returns the status of a replica that is up. */
@@ -78,7 +67,8 @@ public final class SimBackendSwitchManager implements AutoCloseable {
   /**
    * Describes a member that has not completed the last switch, or returns null if there is none.
    */
-  public @Nullable String describeUnfinishedSwitch() {
+  @Override
+  public @Nullable String describePendingWork() {
     SimBackendGeneration latest = history.latest();
     for (SimNode node : cluster.nodes()) {
       if (node.isUp() && !latest.oracle().isRemoved(node.id())) {
@@ -98,10 +88,5 @@ public final class SimBackendSwitchManager implements AutoCloseable {
       }
     }
     return null;
-  }
-
-  @Override
-  public void close() {
-    support.close();
   }
 }

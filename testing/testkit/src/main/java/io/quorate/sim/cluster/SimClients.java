@@ -33,8 +33,12 @@ public final class SimClients {
         name, options, locator(new SimConnector(() -> cluster, name, Runnable::run), members));
   }
 
-  /** Creates a remote client that has only the address of a load balancer. */
-  static LogClient following(Supplier<SimCluster> current, String name, ClientOptions options) {
+  /**
+   * Creates a remote client that has only the address of a load balancer. It looks up the cluster
+   * on every call, so that it keeps working after a rollback replaces the cluster.
+   */
+  public static LogClient following(
+      Supplier<SimCluster> current, String name, ClientOptions options) {
     Map<NodeId, String> members = Map.of(NodeId.of("balancer"), SimConnector.LOAD_BALANCER);
     return current
         .get()

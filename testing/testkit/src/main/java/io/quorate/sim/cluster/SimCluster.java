@@ -38,7 +38,6 @@ import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated group of replicas, with its machines, network and oracle. */
@@ -193,7 +192,8 @@ public final class SimCluster {
     return deployments;
   }
 
-  SimAddresses addresses() {
+  /** Returns the IP addresses and DNS records. */
+  public SimAddresses addresses() {
     return addresses;
   }
 
@@ -202,7 +202,8 @@ public final class SimCluster {
     return members.isEmpty();
   }
 
-  void setOperator(ClusterOperator newOperator) {
+  /** Sets the operator. Call this before any machine starts. */
+  public void setOperator(ClusterOperator newOperator) {
     operator = newOperator;
   }
 
@@ -477,15 +478,6 @@ public final class SimCluster {
     return admitted.isEmpty() ? activeNodes() : admitted;
   }
 
-  /**
-   * Creates a client that looks up the cluster on every call, so that it keeps working after a
-   * rollback replaces the cluster.
-   */
-  public static LogClient clientOf(
-      Supplier<SimCluster> current, String name, ClientOptions clientOptions) {
-    return SimClients.following(current, name, clientOptions);
-  }
-
   /** Creates a client that knows only the given replicas, or all if the list is empty. */
   public LogClient client(String name, ClientOptions clientOptions, List<NodeId> known) {
     return client(
@@ -657,16 +649,6 @@ public final class SimCluster {
     @Override
     public long delayNanos(String actor) {
       return 1_000 + random.exponential(options.turnMeanNanos());
-    }
-
-    @Override
-    public long heldUntilNanos(String actor) {
-      return 0;
-    }
-
-    @Override
-    public boolean frozen(String actor) {
-      return false;
     }
 
     @Override

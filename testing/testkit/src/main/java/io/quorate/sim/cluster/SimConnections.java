@@ -134,12 +134,12 @@ final class SimConnections implements GatewayDirectory {
         serverConnection = current;
         check = null;
         checkedId = null;
-        node.connect(current);
+        node.process().connect(current);
       }
       return current;
     }
 
-    private void sendResponse(long sizeBytes, World.Action arrival) {
+    private void sendResponse(long sizeBytes, Runnable arrival) {
       long busyNanos = node.clock().busyNanos();
       if (busyNanos > 0) {
         world.after(busyNanos, () -> carryResponse(sizeBytes, arrival));
@@ -148,7 +148,7 @@ final class SimConnections implements GatewayDirectory {
       }
     }
 
-    private void carryResponse(long sizeBytes, World.Action arrival) {
+    private void carryResponse(long sizeBytes, Runnable arrival) {
       network.carry(
           node.machine().value(),
           client,

@@ -7,7 +7,6 @@ import io.quorate.core.port.Transport;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.sleep.ProcessFailureDetector;
 import io.quorate.sim.net.Link;
-import io.quorate.sim.net.PeerConnections;
 import io.quorate.sim.net.SimProcess;
 import io.quorate.sim.net.SimTransport;
 import io.quorate.sim.world.World;
@@ -146,20 +145,15 @@ public final class SimMachines {
       return;
     }
     NodeId name = group.node(peer).id();
-    if (own.hasStopped(name)) {
+    if (own.connections().hasStopped(name)) {
       node.loseConnection(peer);
     } else if (other != null && node.canReach(group.node(peer))) {
-      own.monitor(name, other);
+      own.connections().monitor(name, other.connections());
     }
   }
 
   private void report(NodeId machine, NodeId peer, BiConsumer<Transport.Listener, NodeId> report) {
-    for (SimTransport transport : transportsOn(machine)) {
-      NodeId name = PeerConnections.of(transport).peerOn(peer);
-      if (name != null) {
-        transport.report(name, listener -> report.accept(listener, name));
-      }
-    }
+    transportsOn(machine).forEach(transport -> transport.connections().report(peer, report));
   }
 
   private List<SimTransport> transportsOn(NodeId machine) {

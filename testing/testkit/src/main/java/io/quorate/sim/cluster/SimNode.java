@@ -6,7 +6,6 @@ import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.ApplyOptions;
-import io.quorate.core.apply.FatalApplyException;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.identity.Membership;
 import io.quorate.core.lifecycle.LifecycleState;
@@ -14,7 +13,6 @@ import io.quorate.core.lifecycle.StartRefusedException;
 import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.LocalGateway;
-import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.protocol.AdminCommand;
@@ -24,11 +22,10 @@ import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.sim.clock.SimClock;
 import io.quorate.sim.disk.SimDisk;
-import io.quorate.sim.net.PeerConnections;
+import io.quorate.sim.net.Link;
 import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.CrashSwitch;
 import io.quorate.sim.world.SimRandom;
-import io.quorate.sim.world.SimulatedCrash;
 import io.quorate.sim.world.World;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -36,9 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A simulated machine. It runs one instance of the production {@link ReplicaLifecycle} at a time.
- * Its disk and clock survive restarts. This class is a facade for the {@code Node*} classes.
+ * Its disk and clock survive restarts. The {@code Node*} classes are its parts.
  */
-public final class SimNode implements SimActorHost.HostMachine {
+public final class SimNode {
 
   private final SimCluster cluster;
   private final World world;
@@ -88,19 +85,28 @@ public final class SimNode implements SimActorHost.HostMachine {
         .attach(machine, (from, frame) -> process.toTransport(own -> own.deliver(from, frame)));
   }
 
-  NodeProcess process() {
+  /** Returns the scheduler of the actors. */
+  public NodeScheduler scheduler() {
+    return scheduler;
+  }
+
+  /** Returns the process, which can be stopped and started again. */
+  public NodeProcess process() {
     return process;
   }
 
-  NodeConfigFile config() {
+  /** Returns the configuration file. */
+  public NodeConfigFile config() {
     return config;
   }
 
-  NodeDataLoss data() {
+  /** Returns the record of the data that the machine has lost. */
+  public NodeDataLoss data() {
     return data;
   }
 
-  NodeLocation location() {
+  /** Returns the addresses of this machine, and those that it has for the others. */
+  public NodeLocation location() {
     return location;
   }
 
@@ -192,12 +198,17 @@ public final class SimNode implements SimActorHost.HostMachine {
     process.start();
   }
 
+  /** Returns the network link from this machine to another. */
+  public Link linkTo(SimNode peer) {
+    return cluster.network().link(machine.value(), peer.machine.value());
+  }
+
   boolean canReach(SimNode peer) {
     return peer.isUp()
         && !isPaused()
         && !peer.isPaused()
-        && !cluster.network().link(machine.value(), peer.machine.value()).isCut()
-        && !cluster.network().link(peer.machine.value(), machine.value()).isCut();
+        && !linkTo(peer).isCut()
+        && !peer.linkTo(this).isCut();
   }
 
   /**
@@ -233,7 +244,7 @@ public final class SimNode implements SimActorHost.HostMachine {
   }
 
   /** Returns the life cycle of a replica that is up. */
-  ReplicaLifecycle lifecycle() {
+  public ReplicaLifecycle lifecycle() {
     return Objects.requireNonNull(process.replica());
   }
 
@@ -318,16 +329,6 @@ public final class SimNode implements SimActorHost.HostMachine {
     return known != null && known.isReplacement() && !known.heldNameBy(Long.MAX_VALUE);
   }
 
-  /** Returns true if the disk was wiped, and no peer has admitted the replica since. */
-  public boolean isRejoiningAfterWipe() {
-    return data.isRejoiningAfterWipe();
-  }
-
-  /** Like {@link #isRejoiningAfterWipe}, but also true if the replica is down in that state. */
-  public boolean isEmptyAfterWipe() {
-    return data.isEmptyAfterWipe();
-  }
-
   /**
    * Returns the replica's view of the membership. Returns null if the replica is down or paused, or
    * if its last backend has failed to start.
@@ -376,16 +377,6 @@ public final class SimNode implements SimActorHost.HostMachine {
     disk.losePower();
   }
 
-  /** Keeps the state machine of this process busy until the given time, as a long restore does. */
-  public void holdStateMachine(long untilNanos) {
-    scheduler.holdApply(untilNanos);
-  }
-
-  /** Returns true while {@link #holdStateMachine} is in effect. */
-  public boolean isStateMachineHeld() {
-    return scheduler.isApplyHeld();
-  }
-
   /** Shuts the machine down permanently. */
   public void retire() {
     decommissioned = true;
@@ -407,9 +398,9 @@ public final class SimNode implements SimActorHost.HostMachine {
   /** Breaks the connection to a peer, which may still be running. */
   public void loseConnection(NodeId peer) {
     process.toTransport(transport -> {
-      NodeId name = PeerConnections.of(transport).peerOn(peer);
+      NodeId name = transport.connections().peerOn(peer);
       if (name != null) {
-        transport.breakConnection(name);
+        transport.connections().breakConnection(name);
       }
     });
   }
@@ -468,55 +459,17 @@ public final class SimNode implements SimActorHost.HostMachine {
     ask(handler -> handler.admin(command, ReplyUtils.onReply(_ -> {}), 0));
   }
 
-  void connect(ServerConnection connection) {
-    process.connect(connection);
-  }
-
   /** Adds an event in the life of this machine to the trace. */
   public void trace(String what) {
-    world.trace(TraceKind.LIFE, machine.value(), null, what, 0);
+    world.trace(TraceKind.LIFE, machine.value(), what, 0);
   }
 
   int runNumber() {
     return process.runNumber();
   }
 
-  @Override
-  public long delayNanos(String actor) {
-    return scheduler.delayNanos(actor);
-  }
-
-  @Override
-  public long heldUntilNanos(String actor) {
-    return scheduler.heldUntilNanos(actor);
-  }
-
-  @Override
-  public boolean frozen(String actor) {
-    return scheduler.frozen(actor);
-  }
-
-  @Override
-  public void onPowerCut(SimulatedCrash cut) {
-    process.onPowerCut(cut);
-  }
-
-  @Override
-  public void onFailure(String actor, Throwable failure) {
-    if (failure instanceof StorageFault) {
-      world.coverage().hit("node.halted by storage");
-      return;
-    }
-    // A backend switch restores a snapshot in its own actor.
-    if (failure instanceof FatalApplyException
-        && process.mayHalt(String.valueOf(failure.getMessage()))) {
-      return;
-    }
-    world.fail(failure, actor + " failed: " + ExceptionFormatter.describe(failure));
-  }
-
   /** Returns true if the disk was rolled back, so that the replica has lost state. */
-  boolean isRolledBack() {
+  public boolean isRolledBack() {
     return data.isRolledBack();
   }
 

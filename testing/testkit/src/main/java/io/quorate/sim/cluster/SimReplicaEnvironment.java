@@ -168,7 +168,7 @@ final class SimReplicaEnvironment implements ReplicaEnvironment {
       agreement = "generation " + generation + " of " + spec.name() + " " + spec.settings();
       cluster
           .world()
-          .trace(TraceKind.LIFE, node.machine().value(), null, "runs " + agreement, generation);
+          .trace(TraceKind.LIFE, node.machine().value(), "runs " + agreement, generation);
     }
     return node.backend().open(process, opened, members, objects, agreement, observer);
   }

@@ -11,6 +11,7 @@ import io.quorate.core.port.ActorHost;
 import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.sim.trace.TraceKind;
+import io.quorate.sim.world.Participant;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.io.ByteArrayInputStream;
@@ -29,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
  * Makes the snapshot code of all replicas misbehave at random: it throws, hangs, hides errors,
  * reads too little, and interrupts its thread. The format of the snapshots stays the same.
  */
-public final class SnapshotCodeFaults implements AutoCloseable {
+public final class SnapshotCodeFaults implements Participant {
   private static final Duration APPLY_TIMEOUT = Duration.ofMillis(500);
 
   /** More than a block of a snapshot, so that the write reaches the disk. */
@@ -59,7 +60,7 @@ public final class SnapshotCodeFaults implements AutoCloseable {
         .tolerateHalts((node, reason) -> reason.matches(".*bytes unread.*your-state-machine.md.*"));
   }
 
-  /** Injects no further faults. */
+  @Override
   public void stop() {
     stopped = true;
   }
@@ -147,7 +148,7 @@ public final class SnapshotCodeFaults implements AutoCloseable {
 
     private void trace(String fault) {
       world.coverage().hit("snapshot code." + fault);
-      world.trace(TraceKind.FAULT, node.machine().value(), null, "snapshot code " + fault, 0);
+      world.trace(TraceKind.FAULT, node.machine().value(), "snapshot code " + fault, 0);
     }
 
     private void hang() {

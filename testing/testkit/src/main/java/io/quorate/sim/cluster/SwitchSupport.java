@@ -5,6 +5,7 @@ package io.quorate.sim.cluster;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.sim.world.CrashSwitch;
+import io.quorate.sim.world.Participant;
 import io.quorate.sim.world.SimRandom;
 import java.time.Duration;
 import java.util.Map;
@@ -17,16 +18,19 @@ import java.util.function.BiConsumer;
  * What the processes of a run need to switch backends. It uses threads, so the lab must not create
  * it.
  */
-final class SwitchSupport implements AutoCloseable {
-  private final SimCluster cluster;
-  private final BackendCatalog catalog;
+public abstract class SwitchSupport implements Participant {
+  final SimCluster cluster;
   private final Map<NodeId, Runnable> closers = new TreeMap<>();
   private BiConsumer<SimNode, BackendSwitchStep> listener = (_, _) -> {};
 
-  SwitchSupport(SimCluster cluster, BackendCatalog catalog) {
+  SwitchSupport(SimCluster cluster) {
     this.cluster = cluster;
-    this.catalog = catalog;
   }
+
+  /** Returns the backends that the machines can run. */
+  public abstract BackendCatalog catalog();
+
+  abstract ProcessChecker newChecker(SimNode node, PerProcess process);
 
   /** The support for one process, whose calls to a remote log block in virtual time. */
   final class PerProcess implements RemoteLogPlugin.BlockingContext {
@@ -43,7 +47,7 @@ final class SwitchSupport implements AutoCloseable {
     }
 
     BackendCatalog catalog() {
-      return catalog;
+      return SwitchSupport.this.catalog();
     }
 
     void onStep(BackendSwitchStep step) {
@@ -54,7 +58,7 @@ final class SwitchSupport implements AutoCloseable {
     public ObjectStore openStore() {
       onStep(BackendSwitchStep.STORE_OPENED);
       return Objects.requireNonNull(cluster.objectStore())
-          .open(node.machine(), node.runNumber(), crashSwitch, random);
+          .open(node.machine(), crashSwitch, random);
     }
 
     @Override
@@ -74,20 +78,22 @@ final class SwitchSupport implements AutoCloseable {
   }
 
   /** Registers a new process, and releases the threads of the previous one on its machine. */
-  PerProcess start(SimNode node, SimNode.ProcessContext context) {
+  SimReplicaEnvironment newEnvironment(SimNode node, SimNode.ProcessContext context) {
     var process = new PerProcess(node, context);
     Runnable previous = closers.put(node.machine(), process::close);
     if (previous != null) {
       previous.run();
     }
-    return process;
+    return new SimReplicaEnvironment(cluster, node, context, newChecker(node, process), process);
   }
 
-  void setListener(BiConsumer<SimNode, BackendSwitchStep> other) {
+  /** Sets the listener that is called synchronously when a replica reaches a step of a switch. */
+  public void setListener(BiConsumer<SimNode, BackendSwitchStep> other) {
     listener = other;
   }
 
-  void onStep(SimNode node, BackendSwitchStep step) {
+  /** Reports that a switch has reached a step on the given machine. */
+  public void onStep(SimNode node, BackendSwitchStep step) {
     listener.accept(node, step);
   }
 

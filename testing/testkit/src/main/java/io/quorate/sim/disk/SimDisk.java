@@ -53,6 +53,32 @@ public final class SimDisk {
     }
   }
 
+  /** A small file. Unlike other writes, its replacement succeeds even if the disk is full. */
+  private static final class StoredFile implements SmallFile {
+    private byte @Nullable [] content;
+    private long directoryId;
+
+    @Override
+    public byte @Nullable [] read() {
+      return content;
+    }
+
+    @Override
+    public void replace(byte[] bytes) {
+      content = bytes.clone();
+    }
+
+    @Override
+    public long directoryId() {
+      return directoryId;
+    }
+
+    void copyFrom(StoredFile other) {
+      content = other.content;
+      directoryId = other.directoryId;
+    }
+  }
+
   /** A complete snapshot. */
   static final class StoredSnapshot {
     final SnapshotRef ref;
@@ -75,10 +101,9 @@ public final class SimDisk {
   private final List<StoredSnapshot> snapshots = new ArrayList<>();
   private byte @Nullable [] hardState;
   private byte @Nullable [] previousHardState;
-  private byte @Nullable [] members;
-  private byte @Nullable [] results;
-  private byte @Nullable [] backend;
-  private long directoryId;
+  private final StoredFile members = new StoredFile();
+  private final StoredFile results = new StoredFile();
+  private final StoredFile backend = new StoredFile();
   private int configuredGeneration = -1;
   private @Nullable String logBackend;
   private LogBase base = LogBase.EMPTY;
@@ -100,7 +125,6 @@ public final class SimDisk {
   private long snapshotsAdded;
   private long reserveBytes;
   private long stalledUntilNanos;
-  private long writes;
 
   /** Opens the log outside a simulated process, for a tool, a unit test or a benchmark. */
   public LogStore openLog() {
@@ -159,23 +183,7 @@ public final class SimDisk {
 
   /** Returns the membership file, which is as durable as the log. */
   public SmallFile members() {
-    return new SmallFile() {
-      @Override
-      public byte @Nullable [] read() {
-        return members;
-      }
-
-      @Override
-      public void replace(byte[] bytes) {
-        // Unlike other writes, this one succeeds even if the simulated disk is full.
-        members = bytes.clone();
-      }
-
-      @Override
-      public long directoryId() {
-        return directoryId;
-      }
-    };
+    return members;
   }
 
   /**
@@ -183,32 +191,12 @@ public final class SimDisk {
    * detection.
    */
   public SmallFile results() {
-    return new SmallFile() {
-      @Override
-      public byte @Nullable [] read() {
-        return results;
-      }
-
-      @Override
-      public void replace(byte[] bytes) {
-        results = bytes.clone();
-      }
-    };
+    return results;
   }
 
   /** Returns the file that records the last backend switch. */
   public SmallFile backend() {
-    return new SmallFile() {
-      @Override
-      public byte @Nullable [] read() {
-        return backend;
-      }
-
-      @Override
-      public void replace(byte[] bytes) {
-        backend = bytes.clone();
-      }
-    };
+    return backend;
   }
 
   /**
@@ -292,20 +280,14 @@ public final class SimDisk {
     log.addAll(other.log);
     snapshots.addAll(other.snapshots);
     hardState = other.hardState;
-    members = other.members;
-    directoryId = other.directoryId;
-    results = other.results;
-    backend = other.backend;
+    members.copyFrom(other.members);
+    results.copyFrom(other.results);
+    backend.copyFrom(other.backend);
     configuredGeneration = other.configuredGeneration;
     base = other.base;
     previousHardState = other.previousHardState;
     memory = other.memory;
     committed = other.committed;
-  }
-
-  /** Returns the number of durable writes so far. */
-  public long writes() {
-    return writes;
   }
 
   // Fault injection.
@@ -545,18 +527,15 @@ public final class SimDisk {
   /** Deletes the members file, as an operator does after restoring a copy. */
   public void deleteMembers() {
     // A real directory keeps its id in the identity file.
-    directoryId = Membership.read(members(), NodeId.of("any"), List.of(), 0).directoryId();
-    members = null;
+    members.directoryId = Membership.read(members, NodeId.of("any"), List.of(), 0).directoryId();
+    members.content = null;
   }
 
   /** Erases the disk. Pending I/O errors and stalls remain. */
   public void wipe() {
     clearLog();
     snapshots.clear();
-    members = null;
-    directoryId = 0;
-    results = null;
-    backend = null;
+    List.of(members, results, backend).forEach(file -> file.copyFrom(new StoredFile()));
     configuredGeneration = -1;
     lost.clear();
     receiving = null;
@@ -696,7 +675,7 @@ public final class SimDisk {
 
   /** Applies one write atomically and returns the entries that it truncated. */
   List<Entry> apply(DurableWrite write) {
-    writes++;
+
     pendingLoss.onWrite();
     byte[] state = write.hardState();
     if (state != null) {

@@ -54,14 +54,7 @@ public final class BackendSwitchFaultInjector {
     }
     world.coverage().hit("switch.fault when " + step);
     if (random.chance(0.4)) {
-      injector.inject(
-          new Fault(
-              FaultKind.CRASH_WITHIN,
-              world.now(),
-              node.machine().value(),
-              "-",
-              random.between(1, 6),
-              0));
+      injector.inject(injector.now(FaultKind.CRASH_WITHIN, node, random.between(1, 6), 0));
       return;
     }
     FaultKind kind = random.pick(KINDS);

@@ -14,10 +14,10 @@ import io.quorate.core.runtime.switching.BackendSwitchCheckResponse;
 import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.sim.cluster.BackendSwitchStep;
-import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.SimBackendSwitchManager;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.world.Participant;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ import java.util.function.Consumer;
  * Simulates operators who switch the backend at random times. They read only the leader's status,
  * so a switch may start while other members are down or have not completed the previous switch.
  */
-public final class BackendSwitchScheduler {
+public final class BackendSwitchScheduler implements Participant {
   private static final long MILLI = 1_000_000;
 
   private final World world;
@@ -49,7 +49,7 @@ public final class BackendSwitchScheduler {
     List<SimNode> begin(SimNode leader, Configuration members);
   }
 
-  /** Creates a scheduler that does nothing until it is started. */
+  /** Starts requesting switches. */
   public BackendSwitchScheduler(
       SimCluster cluster, SimBackendSwitchManager switching, Checks checks) {
     this.world = cluster.world();
@@ -58,6 +58,7 @@ public final class BackendSwitchScheduler {
     this.checks = checks;
     random = world.random("switch operator");
     meanGapNanos = random.logBetween(200 * MILLI, 1_500 * MILLI);
+    schedule();
   }
 
   /**
@@ -81,12 +82,11 @@ public final class BackendSwitchScheduler {
     return members.quorumHolds(id -> checked.contains(cluster.node(id))) ? checked : List.of();
   }
 
-  /** Starts requesting switches. */
-  public void start() {
+  private void schedule() {
     world.after(random.exponential(meanGapNanos), this::attemptSwitch);
   }
 
-  /** Stops requesting switches. */
+  @Override
   public void stop() {
     stopped = true;
   }
@@ -115,7 +115,7 @@ public final class BackendSwitchScheduler {
       List<SimNode> toCheck = checks.begin(leader, members);
       validateAndSwitch(leader, status, members, toCheck, random.chance(0.4) ? 2 : 1, List.of());
     }
-    start();
+    schedule();
   }
 
   /**
@@ -138,8 +138,8 @@ public final class BackendSwitchScheduler {
   private Configuration remainingMembers(BackendSwitchStatus status) {
     return new Configuration(
         cluster.nodes().stream()
-            .filter(
-                node -> !node.isLeaving() && (node.isInitialMember() || status.members().has(node.id())))
+            .filter(node ->
+                !node.isLeaving() && (node.isInitialMember() || status.members().has(node.id())))
             .map(node -> new Member(node.id(), Part.VOTER, addressOf(node, status)))
             .toList(),
         0);
@@ -149,7 +149,7 @@ public final class BackendSwitchScheduler {
   private static String addressOf(SimNode node, BackendSwitchStatus status) {
     Member registered = status.members().member(node.id());
     return registered == null || registered.address().isEmpty()
-        ? NodeLocation.of(node).address()
+        ? node.location().address()
         : registered.address();
   }
 
@@ -168,7 +168,7 @@ public final class BackendSwitchScheduler {
       checked.forEach(seal -> commit(leader, seal));
       return;
     }
-    BackendSpec target = switching.randomBackend(random);
+    BackendSpec target = switching.catalog().randomSpec(random);
     Map<NodeId, Long> directories = new TreeMap<>();
     for (SimNode node : toCheck) {
       send(

@@ -3,7 +3,6 @@
 package io.quorate.sim.fault;
 
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.World;
 import java.util.HashMap;
 import java.util.Map;
@@ -35,8 +34,7 @@ final class DiskStallInjector {
    */
   void stall(SimNode node, int messages) {
     if (messagesLeft.put(node.machine().value(), messages) == null) {
-      world.trace(
-          TraceKind.FAULT, "world", null, "election storm stalls the disk of " + node.machine(), 0);
+      world.traceFault("election storm stalls the disk of " + node.machine());
       extend(node, world.now() + STALL_NANOS_MAX);
     }
   }

@@ -45,7 +45,7 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
   private final SimCluster cluster;
   private final SimRandom random;
   private final LeaderDisruptor disruptions;
-  private final NodeRestarter restarts;
+  private final FaultInjector injector;
   private final Consumer<Boolean> onLongHold;
   private final ElectionStateTracker electionStates;
   private final MessageDelayer holds;
@@ -79,17 +79,16 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
    * @param onLongHold called with true when a long hold starts, and with false when it ends
    */
   ElectionMessageInterceptor(
-      World world,
       SimCluster cluster,
       SimRandom random,
       LeaderDisruptor disruptions,
-      NodeRestarter restarts,
+      FaultInjector injector,
       Consumer<Boolean> onLongHold) {
-    this.world = world;
+    this.world = cluster.world();
     this.cluster = cluster;
     this.random = random;
     this.disruptions = disruptions;
-    this.restarts = restarts;
+    this.injector = injector;
     this.onLongHold = onLongHold;
     this.electionStates = new ElectionStateTracker(cluster);
     this.slowDisks = new DiskStallInjector(world);
@@ -175,7 +174,7 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
    * wiped, because a plain restart loses much less state.
    */
   private boolean shouldHoldUntilSenderRestarts(SimNode sender) {
-    return random.chance(restartRate) && (restarts.reserveDisk(sender) || random.chance(0.1));
+    return random.chance(restartRate) && (injector.tryAllowDiskLoss(sender) || random.chance(0.1));
   }
 
   /**
@@ -228,10 +227,11 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
         }
       }
       case SENDER_RECOVERS -> {
-        restarts.restart(cluster.node(hold.from));
+        SimNode sender = cluster.node(hold.from);
+        FaultKind kind = injector.tryAllowDiskLoss(sender) ? FaultKind.LOSE_DISK : FaultKind.CRASH;
+        injector.inject(injector.now(kind, sender, 0, MILLI));
         // Heal the injected faults, because the restarted sender can recover only if the group has
-        // a
-        // leader.
+        // a leader.
         disruptions.healAll();
       }
       default -> {}

@@ -58,18 +58,17 @@ final class ElectionStormInjector implements World.Listener {
 
   private AwaitedEvent awaited = AwaitedEvent.NONE;
   private long signalsLeft;
-  private World.Action next = () -> {};
+  private Runnable next = () -> {};
   private World.@Nullable Timer timeout;
   private boolean stopped;
 
-  ElectionStormInjector(World world, SimCluster cluster, SimRandom random, NodeRestarter restarts) {
-    this.world = world;
+  ElectionStormInjector(SimCluster cluster, SimRandom random, FaultInjector injector) {
+    this.world = cluster.world();
     this.cluster = cluster;
     this.random = random;
     this.disruptions = new LeaderDisruptor(world, cluster, random);
     this.messages =
-        new ElectionMessageInterceptor(
-            world, cluster, random, disruptions, restarts, this::onLongHold);
+        new ElectionMessageInterceptor(cluster, random, disruptions, injector, this::onLongHold);
     this.shortTermRate = random.pick(List.of(0.1, 0.5, 0.9));
     this.lagRate = random.pick(List.of(0.0, 0.1, 0.5));
     this.gradualRate = random.pick(List.of(0.0, 0.3, 0.9));
@@ -192,7 +191,7 @@ final class ElectionStormInjector implements World.Listener {
    * Runs {@code then} after the event has occurred {@code count} times, or when the timeout
    * expires. Cancels any previous wait.
    */
-  private void await(AwaitedEvent signal, long count, long timeoutNanos, World.Action then) {
+  private void await(AwaitedEvent signal, long count, long timeoutNanos, Runnable then) {
     awaited = signal;
     signalsLeft = count;
     next = then;

@@ -32,7 +32,7 @@ final class FailoverFaultGenerator {
    * responses arrive after a new leader is elected, but before the old one steps down.
    */
   private static List<Fault> delayedResponses(SimRandom random, long at) {
-    long after = truncateToMicros(random.logBetween(5 * MILLI, 150 * MILLI));
+    long after = random.logBetween(5 * MILLI, 150 * MILLI) / 1_000 * 1_000;
     long muteAtNanos = at + random.between(2, 15) * MILLI;
     return List.of(
         new Fault(FaultKind.HOLD_UP, at, "leader", "-", after, 1_500 * MILLI),
@@ -73,9 +73,5 @@ final class FailoverFaultGenerator {
       faults.add(new Fault(FaultKind.CRASH, back, "follower", "-", 0, dead));
     }
     return faults;
-  }
-
-  private static long truncateToMicros(long nanos) {
-    return nanos / 1_000 * 1_000;
   }
 }

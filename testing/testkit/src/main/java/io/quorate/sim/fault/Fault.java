@@ -72,7 +72,7 @@ public record Fault(
     }
     if (kind.takesTime()) {
       line.append(" by ").append(ScriptDurations.format(amount));
-    } else if (kind.takesNumber() && (amount != 0 || !kind.family().equals("message"))) {
+    } else if (kind.accepts("by") && (amount != 0 || !kind.family().equals("message"))) {
       line.append(" by ").append(amount);
     }
     if (forNanos > 0) {

@@ -8,31 +8,46 @@ import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.net.Link;
-import io.quorate.sim.objectstore.Hold;
 import io.quorate.sim.objectstore.SimBucket;
+import io.quorate.sim.objectstore.SimRequest;
 import io.quorate.sim.objectstore.StoreFaults;
 import io.quorate.sim.oracle.Oracle;
 import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.trace.TraceLine;
 import io.quorate.sim.workload.KvWorkload;
+import io.quorate.sim.workload.ScriptClient;
 import io.quorate.sim.workload.SimWorkload;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Applies a fault schedule to a cluster. */
 public final class FaultInjector {
+  /** The trace text of a fault, which is formatted after its targets were resolved or skipped. */
+  private record Traced(Fault fault, Set<String> details) {
+    @Override
+    public String toString() {
+      return fault + (details.isEmpty() ? "" : " (" + String.join("; ", details) + ")");
+    }
+  }
+
   private final World world;
   private final MembershipChanger operator;
   private final MemberMover mover;
   private final SimCluster cluster;
   private final TriggerMonitor triggers;
   private final SimWorkload workload;
-  private FaultTraceMessage currentFault = new FaultTraceMessage("");
+
+  /** The targets of the current fault, and the reasons for skipping any. */
+  private Set<String> details = new LinkedHashSet<>();
+
   private @Nullable ElectionStormInjector storm;
   private boolean stopped;
   private long injected;
@@ -76,10 +91,16 @@ public final class FaultInjector {
     }
   }
 
+  /** Creates a fault on one machine that starts now, and lasts for a time or until it is healed. */
+  Fault now(FaultKind kind, SimNode node, long amount, long forNanos) {
+    String target = kind.places() == 0 ? "-" : node.machine().value();
+    return new Fault(kind, world.now(), target, "-", amount, forNanos);
+  }
+
   /** Ends all active faults and cancels future ones. */
   public void stop() {
     stopped = true;
-    world.trace(TraceKind.FAULT, "world", null, TraceLine.END_OF_FAULTS, 0);
+    world.traceFault(TraceLine.END_OF_FAULTS);
     heal();
   }
 
@@ -101,137 +122,154 @@ public final class FaultInjector {
 
   /** Injects a fault immediately, ignoring its start time. */
   public void apply(Fault fault) {
-    currentFault = new FaultTraceMessage(fault);
+    injected++;
+    world.coverage().hit("fault." + fault.kind().word());
+    details = new LinkedHashSet<>();
+    world.trace(TraceKind.FAULT, "world", new Traced(fault, details), fault.kind().ordinal());
     execute(fault);
-    // The trace formats its messages lazily. Replace the message so that later actions, such as
-    // ending a fault, do not add details to this fault's trace line.
-    currentFault = new FaultTraceMessage("");
+    // Later actions, such as ending the fault, must not add details to its trace line.
+    details = new LinkedHashSet<>();
   }
 
   private void execute(Fault fault) {
-    injected++;
-    world.coverage().hit("fault." + fault.kind().word());
-    world.trace(TraceKind.FAULT, "world", null, currentFault, fault.kind().ordinal());
+    String place = fault.place();
+    long amount = fault.amount();
     switch (fault.kind()) {
-      case CRASH, CRASH_WITHIN, RESTART, PAUSE -> applyLifecycleFault(fault);
-      case ISOLATE, PARTITION, CUT, CUT_ONE_WAY, MUTE, DEAFEN, CUT_CLIENT -> cut(fault);
-      case DEPLOY -> forEachTarget(fault.place(), node -> deploy(fault, node));
+      case CRASH -> onRunning(fault, node -> crash(fault, node));
+      case CRASH_WITHIN -> onRunning(fault, node -> node.crashWithin((int) Math.max(1, amount)));
+      case PAUSE ->
+          onRunning(fault, node -> during(fault, () -> node.pause(amount == 1), node::resume));
+      case RESTART -> onEach(fault, SimNode::start);
+      case RESUME -> onEach(fault, SimNode::resume);
+      case DEPLOY -> onEach(fault, node -> deploy(fault, node));
+      case ISOLATE -> cut(fault, links(targetName(place), true, true));
+      case MUTE -> cut(fault, links(targetName(place), true, false));
+      case DEAFEN -> cut(fault, links(targetName(place), false, true));
+      case PARTITION -> cut(fault, linksAcrossPartition(place));
+      case CUT_ONE_WAY -> cut(fault, List.of(link(fault)));
+      case CUT, CUT_CLIENT -> cut(fault, bothLinks(fault));
+      case RECONNECT -> bothLinks(fault).forEach(Link::heal);
       case FLAP -> flap(fault, world.now() + fault.forNanos());
-      case CLOG -> {
-        Link link = cluster.network().link(targetName(fault.place()), targetName(fault.other()));
-        link.clog();
-        scheduleEnd(fault, link::unclog);
-      }
-      case HOLD_UP -> {
-        String node = targetName(fault.place());
-        List<Link> links = links(node, false, true);
-        links.forEach(Link::clog);
-        cluster.holdUp(NodeId.of(node));
-        endAfterLeaderChange(
-            fault, node, world.now() + fault.forNanos(), () -> links.forEach(Link::unclog));
-      }
-      case SLOW -> {
-        String node = targetName(fault.place());
-        List<Link> links = links(node, true, true);
-        links.forEach(link -> link.slow(fault.amount()));
-        scheduleEnd(fault, () -> links.forEach(link -> link.slow(-fault.amount())));
-      }
+      case CLOG -> during(fault, List.of(link(fault)), Link::clog, Link::unclog);
+      case HOLD_UP -> holdUp(fault, targetName(place));
+      case SLOW ->
+          during(
+              fault,
+              links(targetName(place), true, true),
+              link -> link.slow(amount),
+              link -> link.slow(-amount));
       case LOSE -> {
         List<Link> links = allLinks();
-        double rate = fault.amount() / 1000.0;
-        links.forEach(link -> link.lose(rate));
-        scheduleEnd(fault, () -> links.forEach(link -> link.lose(-rate)));
+        raiseRate(fault, rate -> links.forEach(link -> link.lose(rate)));
       }
       case DROP_KIND -> dropKind(fault);
-      case DROP -> dropOrDelayMessage(fault, Link.LOST);
-      case DELAY -> dropOrDelayMessage(fault, fault.forNanos());
-      case STALL_DISK, FAIL_SYNC, FAIL_READ, FILL_DISK, ROT, ROT_SNAPSHOT -> applyDiskFault(fault);
-      case LOSE_TAIL, LOSE_MARKER, LOSE_DISK ->
-          forEachTarget(fault.place(), node -> damage(fault, node));
-      case ROT_ENTRY, ROT_HEADER, MISDIRECT ->
-          forEachTarget(fault.place(), node -> corruptEntry(fault, node));
-      case ROLL_BACK -> forEachTarget(fault.place(), node -> rollBack(fault, node));
-      case STEP_CLOCK -> forEachTarget(fault.place(), node -> node.clock().step(fault.amount()));
+      case DROP -> link(fault).single(Math.clamp(amount, 1, Integer.MAX_VALUE), Link.LOST);
+      case DELAY -> link(fault).single(Math.clamp(amount, 1, Integer.MAX_VALUE), fault.forNanos());
+      case RESET -> onEach(fault, node -> breakConnections(fault, node));
+      case STALL_DISK -> onDisks(fault, disk -> disk.stallUntil(world.now() + fault.forNanos()));
+      case FAIL_SYNC -> onDisks(fault, SimDisk::failNextSync);
+      case FAIL_READ -> onDisks(fault, SimDisk::failNextRead);
+      case FILL_DISK ->
+          onDisks(
+              fault, disk -> during(fault, () -> disk.setFull(true), () -> disk.setFull(false)));
+      case ROT, ROT_SNAPSHOT, LOSE_TAIL, LOSE_MARKER, LOSE_DISK ->
+          onEach(fault, node -> damage(fault, node));
+      case ROT_ENTRY, ROT_HEADER, MISDIRECT -> onEach(fault, node -> corruptEntry(fault, node));
+      case ROLL_BACK -> onEach(fault, node -> rollBack(fault, node));
+      case WIPE -> wipe(fault);
+      case STEP_CLOCK -> onEach(fault, node -> node.clock().step(amount));
+      case DRIFT -> onEach(fault, node -> node.clock().setRate(amount));
       case ADD, ADD_LEARNER, REMOVE, REPLACE, CHANGE_MEMBERS -> operator.apply(fault);
-      case MOVE -> forEachTarget(fault.place(), node -> move(fault, node));
-      case REUSE_IP ->
-          forEachTarget(
-              fault.place(),
-              taker -> forEachTarget(fault.other(), holder -> reuseIp(fault, taker, holder)));
-      case RESET -> forEachTarget(fault.place(), node -> breakConnections(fault, node));
-      case OTHER_GROUP -> {
-        ForeignGroupInjector other =
-            new ForeignGroupInjector(
-                cluster.isOperated()
-                    ? cluster.nodes().stream().map(SimNode::id).distinct().toList()
-                    : cluster.members(),
-                new SimRandom(fault.amount()));
-        forEachTarget(fault.place(), node -> other.connectTo(node, world));
-      }
-      case WRITE -> keyValueStore(fault).write(Long.parseLong(fault.place()));
-      case READ -> keyValueStore(fault).read();
-      case WRITE_TO ->
-          forEachTarget(
-              fault.place(), node -> keyValueStore(fault).writeTo(node.id(), fault.amount()));
-      case READ_FROM ->
-          forEachTarget(fault.place(), node -> keyValueStore(fault).readFrom(node.id()));
-      case INCREMENT -> keyValueStore(fault).increment();
-      case INCREMENT_AT ->
-          forEachTarget(fault.place(), node -> keyValueStore(fault).incrementAt(node.id()));
-      case SNAPSHOT -> forEachTarget(fault.place(), this::takeSnapshot);
-      case RESUME -> forEachTarget(fault.place(), SimNode::resume);
-      case RECONNECT -> {
-        cluster.network().link(targetName(fault.place()), targetName(fault.other())).heal();
-        cluster.network().link(targetName(fault.other()), targetName(fault.place())).heal();
-      }
-      case STORE_RECONNECT ->
-          forEachTarget(
-              fault.place(), node -> requireBucket(fault).faults().repair(node.machine()));
-      case STORE_LOSE_ANSWER -> requireBucket(fault).faults().loseNextAnswer();
+      case MOVE -> onEach(fault, node -> move(fault, node));
+      case REUSE_IP -> onEach(fault, taker -> reuseIp(fault, taker));
+      case OTHER_GROUP -> onEach(fault, new ForeignGroupInjector(cluster, amount)::connectTo);
+      case WRITE -> script(fault).put(null, Long.parseLong(place));
+      case WRITE_TO -> onEach(fault, node -> script(fault).put(node, amount));
+      case READ -> script(fault).read(null);
+      case READ_FROM -> onEach(fault, script(fault)::read);
+      case INCREMENT -> script(fault).increment(null);
+      case INCREMENT_AT -> onEach(fault, script(fault)::increment);
+      case SNAPSHOT -> onRunning(fault, node -> node.order(new AdminCommand.TakeSnapshot()));
       case HEAL -> heal();
       case OPERATE ->
           throw new IllegalArgumentException("\"operate\" requires \"features operator\"");
       case ELECTION_STORM -> startStorm(fault);
-      case DRIFT -> forEachTarget(fault.place(), node -> node.clock().setRate(fault.amount()));
-      case STORE_OUTAGE,
-          STORE_CUT,
-          STORE_SLOW,
-          STORE_THROTTLE,
-          STORE_ERROR,
-          STORE_LOSE,
-          STORE_LATE,
-          STORE_CONFLICT,
-          STORE_FULL,
-          STORE_DENY,
-          STORE_HOLD ->
-          applyStoreFault(fault, requireBucket(fault));
-      case WIPE -> {
-        // Call bucket() only for validation. It throws if there is no object store, in which case
-        // wiping the disks would lose data.
-        requireBucket(fault);
-        if (cluster.bucket() == null) {
-          currentFault.addSkipReason("the current backend stores its log on local disks");
-          return;
-        }
-        forEachTarget(fault.place(), node -> wipe(fault, node));
-      }
+      default -> applyStoreFault(fault, requireBucket(fault));
     }
   }
 
+  private void applyStoreFault(Fault fault, SimBucket bucket) {
+    StoreFaults faults = bucket.faults();
+    String place = fault.place();
+    long amount = fault.amount();
+    switch (fault.kind()) {
+      case STORE_OUTAGE -> during(fault, faults::outageBegins, faults::outageEnds);
+      case STORE_FULL -> during(fault, faults::fill, faults::empty);
+      case STORE_DENY -> during(fault, List.of(place), faults::deny, faults::admit);
+      case STORE_CUT ->
+          during(fault, List.of(NodeId.of(targetName(place))), faults::cut, faults::repair);
+      case STORE_RECONNECT -> onEach(fault, node -> faults.repair(node.machine()));
+      case STORE_SLOW ->
+          during(fault, () -> faults.slow(place, amount), () -> faults.fast(place, amount));
+      case STORE_THROTTLE -> during(fault, () -> faults.throttle(amount), () -> faults.throttle(0));
+      case STORE_ERROR -> raiseRate(fault, faults::err);
+      case STORE_LOSE -> raiseRate(fault, faults::lose);
+      case STORE_LATE -> raiseRate(fault, faults::delayBeyondTimeout);
+      case STORE_CONFLICT -> raiseRate(fault, faults::conflict);
+      case STORE_LOSE_ANSWER -> faults.loseNextAnswer();
+      case STORE_HOLD -> {
+        Predicate<SimRequest> held =
+            request -> request.mutates() && (place.equals("any") || place.equals(request.word()));
+        scheduleEnd(fault, bucket.hold(held, (int) Math.max(1, amount))::release);
+      }
+      default -> throw new IllegalArgumentException(fault.kind() + " has no effect yet");
+    }
+  }
+
+  private void during(Fault fault, Runnable begin, Runnable end) {
+    begin.run();
+    scheduleEnd(fault, end);
+  }
+
+  private <T> void during(Fault fault, List<T> targets, Consumer<T> begin, Consumer<T> end) {
+    during(fault, () -> targets.forEach(begin), () -> targets.forEach(end));
+  }
+
+  private void raiseRate(Fault fault, Consumer<Double> add) {
+    double rate = fault.amount() / 1000.0;
+    during(fault, () -> add.accept(rate), () -> add.accept(-rate));
+  }
+
   /**
-   * Wipes a replica whose log is in the object store. During a backend switch this counts as a lost
+   * Wipes replicas whose log is in the object store. During a backend switch this counts as a lost
    * disk, because the replica may have to recover before it can vote in the next backend.
    */
-  private void wipe(Fault fault, SimNode node) {
-    if (node.isReserved() || cluster.isOperated()) {
-      if (!tryAllowDiskDamage(node)) {
-        skipDiskDamage(node);
-        return;
-      }
-      world.coverage().hit("switch.wiped during a switch");
+  private void wipe(Fault fault) {
+    var _ = requireBucket(fault); // Otherwise the wipe would lose data.
+    if (cluster.bucket() == null) {
+      details.add("the current backend stores its log on local disks");
+      return;
     }
-    node.wipe();
-    scheduleEnd(fault, node::start);
+    onEach(
+        fault,
+        node -> {
+          if (node.isReserved() || cluster.isOperated()) {
+            if (sparesDisk(node)) {
+              return;
+            }
+            world.coverage().hit("switch.wiped during a switch");
+          }
+          during(fault, node::wipe, node::start);
+        });
+  }
+
+  private boolean sparesDisk(SimNode node) {
+    boolean spared = !tryAllowDiskDamage(node);
+    if (spared) {
+      world.coverage().hit("fault.spared a disk");
+      details.add(node.id() + " is skipped: too few intact disks would remain");
+    }
+    return spared;
   }
 
   private void move(Fault fault, SimNode node) {
@@ -239,54 +277,34 @@ public final class FaultInjector {
       breakConnections(fault, node);
       scheduleEnd(fault, node::start);
     } else {
-      currentFault.addSkipReason(
+      details.add(
           node.id()
               + " is skipped: a move needs a leader, two voters and no other change in progress");
     }
   }
 
-  private void reuseIp(Fault fault, SimNode taker, SimNode holder) {
-    mover.reuseIp(taker, holder, fault.amount());
-    scheduleEnd(fault, taker::start);
-    scheduleEnd(fault, holder::start);
-  }
-
-  private void takeSnapshot(SimNode node) {
-    if (node.isUp()) {
-      node.order(new AdminCommand.TakeSnapshot());
-    } else {
-      currentFault.addSkipReason(node.id() + " is not running");
-    }
-  }
-
-  private void skipDiskDamage(SimNode node) {
-    world.coverage().hit("fault.spared a disk");
-    currentFault.addSkipReason(node.id() + " is skipped: too few intact disks would remain");
+  private void reuseIp(Fault fault, SimNode taker) {
+    forEachTarget(
+        fault.other(),
+        holder -> {
+          mover.reuseIp(taker, holder, fault.amount());
+          scheduleEnd(fault, taker::start);
+          scheduleEnd(fault, holder::start);
+        });
   }
 
   private void startStorm(Fault fault) {
     if (storm != null) {
       storm.stop();
     }
-    storm =
-        new ElectionStormInjector(
-            world, cluster, new SimRandom(fault.amount()), new StormRestarter());
-    storm.start();
-    scheduleEnd(fault, storm::stop);
+    storm = new ElectionStormInjector(cluster, new SimRandom(fault.amount()), this);
+    during(fault, storm::start, storm::stop);
   }
 
-  private final class StormRestarter implements NodeRestarter {
-    @Override
-    public boolean reserveDisk(SimNode node) {
-      return (cluster.oracle().traits().repairs() || cluster.bucket() != null)
-          && tryAllowDiskDamage(node);
-    }
-
-    @Override
-    public void restart(SimNode node) {
-      FaultKind kind = reserveDisk(node) ? FaultKind.LOSE_DISK : FaultKind.CRASH;
-      inject(new Fault(kind, world.now(), node.machine().value(), "-", 0, 1_000_000));
-    }
+  /** Allows an election storm to wipe a disk. Returns false if the group cannot tolerate that. */
+  boolean tryAllowDiskLoss(SimNode node) {
+    return (cluster.oracle().traits().repairs() || cluster.bucket() != null)
+        && tryAllowDiskDamage(node);
   }
 
   /**
@@ -308,9 +326,9 @@ public final class FaultInjector {
     return quorum == 0 || quorum == cluster.members().size() / 2 + 1;
   }
 
-  private KvWorkload keyValueStore(Fault fault) {
+  private ScriptClient script(Fault fault) {
     if (workload instanceof KvWorkload kv) {
-      return kv;
+      return kv.script();
     }
     throw new IllegalArgumentException(
         "\"" + fault.kind().word() + "\" requires the built-in key-value state machine");
@@ -325,89 +343,39 @@ public final class FaultInjector {
     return bucket;
   }
 
-  private void applyStoreFault(Fault fault, SimBucket bucket) {
-    StoreFaults faults = bucket.faults();
-    double rate = fault.amount() / 1000.0;
-    switch (fault.kind()) {
-      case STORE_OUTAGE -> {
-        faults.outageBegins();
-        scheduleEnd(fault, faults::outageEnds);
-      }
-      case STORE_FULL -> {
-        faults.fill();
-        scheduleEnd(fault, faults::empty);
-      }
-      case STORE_DENY -> {
-        faults.deny(fault.place());
-        scheduleEnd(fault, () -> faults.admit(fault.place()));
-      }
-      case STORE_CUT -> {
-        NodeId node = NodeId.of(targetName(fault.place()));
-        faults.cut(node);
-        scheduleEnd(fault, () -> faults.repair(node));
-      }
-      case STORE_SLOW -> {
-        faults.slow(fault.place(), fault.amount());
-        scheduleEnd(fault, () -> faults.fast(fault.place(), fault.amount()));
-      }
-      case STORE_THROTTLE -> {
-        faults.throttle(fault.amount());
-        scheduleEnd(fault, () -> faults.throttle(0));
-      }
-      case STORE_ERROR -> {
-        faults.err(rate);
-        scheduleEnd(fault, () -> faults.err(-rate));
-      }
-      case STORE_LOSE -> {
-        faults.lose(rate);
-        scheduleEnd(fault, () -> faults.lose(-rate));
-      }
-      case STORE_LATE -> {
-        faults.delayBeyondTimeout(rate);
-        scheduleEnd(fault, () -> faults.delayBeyondTimeout(-rate));
-      }
-      case STORE_CONFLICT -> {
-        faults.conflict(rate);
-        scheduleEnd(fault, () -> faults.conflict(-rate));
-      }
-      default -> {
-        String kind = fault.place();
-        Hold hold =
-            bucket.hold(
-                request -> request.mutates() && (kind.equals("any") || kind.equals(request.word())),
-                (int) Math.max(1, fault.amount()));
-        scheduleEnd(fault, hold::release);
-      }
+  private void scheduleEnd(Fault fault, Runnable end) {
+    if (fault.forNanos() > 0) {
+      afterUnlessStopped(fault.forNanos(), end);
     }
   }
 
-  private void scheduleEnd(Fault fault, World.Action end) {
-    if (fault.forNanos() > 0) {
-      world.after(
-          fault.forNanos(),
-          () -> {
-            if (!stopped) {
-              end.run();
-            }
-          });
-    }
+  private void afterUnlessStopped(long delayNanos, Runnable action) {
+    world.after(
+        delayNanos,
+        () -> {
+          if (!stopped) {
+            action.run();
+          }
+        });
+  }
+
+  private void holdUp(Fault fault, String node) {
+    List<Link> links = links(node, false, true);
+    links.forEach(Link::clog);
+    cluster.holdUp(NodeId.of(node));
+    endAfterLeaderChange(
+        fault, node, world.now() + fault.forNanos(), () -> links.forEach(Link::unclog));
   }
 
   /** Ends a fault after a replica other than {@code node} becomes leader, or at the deadline. */
-  private void endAfterLeaderChange(Fault fault, String node, long untilNanos, World.Action end) {
+  private void endAfterLeaderChange(Fault fault, String node, long untilNanos, Runnable end) {
     SimNode leader = cluster.leader();
     boolean leaderChanged = leader != null && !leader.machine().value().equals(node);
     if (stopped) {
       return;
     }
     if (leaderChanged || world.now() >= untilNanos) {
-      world.after(
-          leaderChanged ? fault.amount() : 0,
-          () -> {
-            if (!stopped) {
-              end.run();
-            }
-          });
+      afterUnlessStopped(leaderChanged ? fault.amount() : 0, end);
     } else {
       world.after(1_000_000, () -> endAfterLeaderChange(fault, node, untilNanos, end));
     }
@@ -424,49 +392,18 @@ public final class FaultInjector {
     scheduleEnd(fault, node::start);
   }
 
-  private void applyLifecycleFault(Fault fault) {
-    forEachTarget(
-        fault.place(),
-        node -> {
-          if (fault.kind() != FaultKind.RESTART && !node.isUp()) {
-            currentFault.addSkipReason(node.id() + " is not running");
-          }
-          switch (fault.kind()) {
-            case CRASH -> {
-              node.crash();
-              // Half of all crashes close the connections, as when a process is killed. The others
-              // leave them open, as when a machine loses power.
-              if (fault.atNanos() / 1_000_000 % 2 == 0) {
-                breakConnections(fault, node);
-              }
-              scheduleEnd(fault, node::start);
-            }
-            case CRASH_WITHIN -> node.crashWithin((int) Math.max(1, fault.amount()));
-            case PAUSE -> {
-              node.pause(fault.amount() == 1);
-              scheduleEnd(fault, node::resume);
-            }
-            default -> node.start();
-          }
-        });
+  private void crash(Fault fault, SimNode node) {
+    node.crash();
+    // Half of all crashes close the connections, as when a process is killed. The others leave
+    // them open, as when a machine loses power.
+    if (fault.atNanos() / 1_000_000 % 2 == 0) {
+      breakConnections(fault, node);
+    }
+    scheduleEnd(fault, node::start);
   }
 
-  private void cut(Fault fault) {
-    List<Link> links = new ArrayList<>();
-    switch (fault.kind()) {
-      case ISOLATE -> links.addAll(links(targetName(fault.place()), true, true));
-      case MUTE -> links.addAll(links(targetName(fault.place()), true, false));
-      case DEAFEN -> links.addAll(links(targetName(fault.place()), false, true));
-      case PARTITION -> links.addAll(linksAcrossPartition(fault.place()));
-      case CUT_ONE_WAY ->
-          links.add(cluster.network().link(targetName(fault.place()), targetName(fault.other())));
-      default -> {
-        links.add(cluster.network().link(targetName(fault.place()), targetName(fault.other())));
-        links.add(cluster.network().link(targetName(fault.other()), targetName(fault.place())));
-      }
-    }
-    links.forEach(Link::cut);
-    scheduleEnd(fault, () -> links.forEach(Link::repair));
+  private void cut(Fault fault, List<Link> links) {
+    during(fault, links, Link::cut, Link::repair);
   }
 
   private void flap(Fault fault, long until) {
@@ -484,18 +421,10 @@ public final class FaultInjector {
         });
   }
 
-  /** Drops or delays the n-th message from now, where n is the fault's {@code amount}. */
-  private void dropOrDelayMessage(Fault fault, long delayNanos) {
-    cluster
-        .network()
-        .link(targetName(fault.place()), targetName(fault.other()))
-        .single(Math.clamp(fault.amount(), 1, Integer.MAX_VALUE), delayNanos);
-  }
-
   private void dropKind(Fault fault) {
     List<String> seen = cluster.network().namesSeen();
     if (seen.isEmpty()) {
-      currentFault.addSkipReason("no messages have been sent yet");
+      details.add("no messages have been sent yet");
       return;
     }
     // Random schedules are generated without knowing the protocol's message names. They use the
@@ -504,31 +433,11 @@ public final class FaultInjector {
         fault.place().startsWith("no.")
             ? seen.get(Integer.parseInt(fault.place().substring(3)) % seen.size())
             : fault.place();
-    List<Link> links = allLinks();
-    links.forEach(link -> link.dropKind(kind));
-    scheduleEnd(fault, () -> links.forEach(link -> link.passKind(kind)));
-  }
-
-  private void applyDiskFault(Fault fault) {
-    forEachTarget(
-        fault.place(),
-        node -> {
-          switch (fault.kind()) {
-            case STALL_DISK -> node.disk().stallUntil(world.now() + fault.forNanos());
-            case FAIL_SYNC -> node.disk().failNextSync();
-            case FAIL_READ -> node.disk().failNextRead();
-            case FILL_DISK -> { // A full disk must not halt the replica.
-              node.disk().setFull(true);
-              scheduleEnd(fault, () -> node.disk().setFull(false));
-            }
-            default -> damage(fault, node);
-          }
-        });
+    during(fault, allLinks(), link -> link.dropKind(kind), link -> link.passKind(kind));
   }
 
   private void damage(Fault fault, SimNode node) {
-    if (!tryAllowDiskDamage(node)) {
-      skipDiskDamage(node);
+    if (sparesDisk(node)) {
       return;
     }
     node.expectHalt();
@@ -567,8 +476,7 @@ public final class FaultInjector {
    * otherwise.
    */
   private void rollBack(Fault fault, SimNode node) {
-    if (!tryAllowDiskDamage(node)) {
-      skipDiskDamage(node);
+    if (sparesDisk(node)) {
       return;
     }
     int copiedGeneration = node.generation();
@@ -606,7 +514,7 @@ public final class FaultInjector {
     long slot = Math.max(disk.base().slot() + 1, disk.lastSlot() - fault.amount());
     if (!hasMajorityQuorums() || !cluster.mayDamage(node.machine(), slot) || !disk.isWhole(slot)) {
       world.coverage().hit("fault.spared an entry");
-      currentFault.addSkipReason(node.id() + " is skipped: too few intact copies would remain");
+      details.add(node.id() + " is skipped: too few intact copies would remain");
       return;
     }
     switch (fault.kind()) {
@@ -617,6 +525,34 @@ public final class FaultInjector {
         disk.rotEntry(slot, random.below(1 << 20));
       }
     }
+  }
+
+  private void onEach(Fault fault, Consumer<SimNode> work) {
+    forEachTarget(fault.place(), work);
+  }
+
+  private void onRunning(Fault fault, Consumer<SimNode> work) {
+    onEach(
+        fault,
+        node -> {
+          if (!node.isUp()) {
+            details.add(node.id() + " is not running");
+          }
+          work.accept(node);
+        });
+  }
+
+  private void onDisks(Fault fault, Consumer<SimDisk> work) {
+    onEach(fault, node -> work.accept(node.disk()));
+  }
+
+  private Link link(Fault fault) {
+    return cluster.network().link(targetName(fault.place()), targetName(fault.other()));
+  }
+
+  private List<Link> bothLinks(Fault fault) {
+    return List.of(
+        link(fault), cluster.network().link(targetName(fault.other()), targetName(fault.place())));
   }
 
   private void forEachTarget(String target, Consumer<SimNode> work) {
@@ -632,7 +568,7 @@ public final class FaultInjector {
   private String targetName(String target) {
     String name = resolveTarget(target);
     if (!name.equals(target)) {
-      currentFault.addTarget(name);
+      details.add(name);
     }
     return name;
   }

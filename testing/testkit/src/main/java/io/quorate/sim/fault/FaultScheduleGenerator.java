@@ -85,8 +85,9 @@ public final class FaultScheduleGenerator {
   /** The fault families that apply only to runs with backend switches. */
   public static final List<String> SWITCHING = List.of(SWITCH_STEP, SWITCH_MISSED, SWITCH_SKIPPED);
 
-  private static final List<String> WRITES = List.of("create", "replace", "delete", "put", "any");
+  static final List<String> WRITES = List.of("create", "replace", "delete", "put", "any");
 
+  private static final long MILLI = 1_000_000;
   private static final long SECOND = 1_000_000_000;
   private static final long YEAR = 365 * 86_400 * SECOND;
 
@@ -96,7 +97,18 @@ public final class FaultScheduleGenerator {
    */
   private static final long DRIFT_PPM_MAX = 4_975;
 
-  private FaultScheduleGenerator() {}
+  private final SimRandom random;
+  private final int nodes;
+  private final int clients;
+
+  /** The start of the fault that is being generated. */
+  private long atNanos;
+
+  private FaultScheduleGenerator(SimRandom random, int nodes, int clients) {
+    this.random = random;
+    this.nodes = nodes;
+    this.clients = clients;
+  }
 
   /**
    * Generates the faults of one family.
@@ -106,213 +118,179 @@ public final class FaultScheduleGenerator {
   public static List<Fault> generate(
       String family, SimRandom seed, int nodes, int clients, long meanGapNanos, long untilNanos) {
     SimRandom random = seed.child("faults/" + family);
-    if (SWITCHING.contains(family)) {
-      return new ArrayList<>();
-    }
-    if (family.equals("disk-twice")) {
-      return RepeatedDiskLossGenerator.generate(random, nodes, meanGapNanos, untilNanos);
-    }
-    if (family.equals(UPGRADE)) {
-      return RolloutGenerator.generate(random, nodes, meanGapNanos, untilNanos);
-    }
+    return switch (family) {
+      case SWITCH_STEP, SWITCH_MISSED, SWITCH_SKIPPED -> List.of();
+      case "disk-twice" ->
+          RepeatedDiskLossGenerator.generate(random, nodes, meanGapNanos, untilNanos);
+      case UPGRADE -> RolloutGenerator.generate(random, nodes, meanGapNanos, untilNanos);
+      default ->
+          new FaultScheduleGenerator(random, nodes, clients)
+              .schedule(family, meanGapNanos, untilNanos);
+    };
+  }
+
+  private List<Fault> schedule(String family, long meanGapNanos, long untilNanos) {
     List<Fault> faults = new ArrayList<>();
-    long at = 300_000_000 + random.exponential(meanGapNanos);
+    long at = 300 * MILLI + random.exponential(meanGapNanos);
     while (at < untilNanos) {
-      long whole = at / 1_000_000 * 1_000_000;
-      if (family.equals("takeover")) {
-        faults.addAll(FailoverFaultGenerator.generate(random, nodes, whole));
-      } else if (family.equals("election")) {
-        long duration = random.between(5_000, 20_000) * 1_000_000;
-        long stormSeed = random.between(1, 1 << 30);
-        faults.add(fault(FaultKind.ELECTION_STORM, whole, "-", "-", stormSeed, duration));
-        at += duration;
-      } else {
-        faults.add(generateOne(family, random, nodes, clients, whole));
+      atNanos = at / MILLI * MILLI;
+      switch (family) {
+        case "takeover" -> faults.addAll(FailoverFaultGenerator.generate(random, nodes, atNanos));
+        case "election" -> {
+          long duration = random.between(5_000, 20_000) * MILLI;
+          faults.add(fault(FaultKind.ELECTION_STORM, "-", randomSeed(), duration));
+          at += duration;
+        }
+        case "log-rot" -> faults.add(corruption(randomNode()));
+        default -> faults.add(STORE.contains(family) ? storeFault(family) : replicaFault(family));
       }
       if (family.equals("store-deny")) {
-        // Inject this fault only once, because repeated "not found" responses would look like data
-        // loss.
-        break;
+        break; // Repeated "not found" responses would look like data loss.
       }
-      at += 1_000_000 + random.exponential(meanGapNanos);
+      at += MILLI + random.exponential(meanGapNanos);
     }
     return faults;
   }
 
-  private static Fault randomStoreFault(String family, SimRandom random, long at, String node) {
-    long shortNanos = truncateToMicros(random.logBetween(20_000_000, 3 * SECOND));
+  private Fault storeFault(String family) {
+    String node = randomNode();
+    long brief = duration(20 * MILLI, 3 * SECOND);
     long rate = random.logBetween(10, 500);
     return switch (family) {
-      case "store-outage" -> fault(FaultKind.STORE_OUTAGE, at, "-", "-", 0, shortNanos);
-      case "store-full" -> fault(FaultKind.STORE_FULL, at, "-", "-", 0, shortNanos * 4);
+      case "store-outage" -> fault(FaultKind.STORE_OUTAGE, "-", 0, brief);
+      case "store-full" -> fault(FaultKind.STORE_FULL, "-", 0, brief * 4);
       case "store-deny" ->
-          fault(
-              FaultKind.STORE_DENY,
-              at,
-              random.pick(List.of("/root", "/snap/")),
-              "-",
-              0,
-              shortNanos);
-      case "store-cut" -> fault(FaultKind.STORE_CUT, at, node, "-", 0, shortNanos * 2);
+          fault(FaultKind.STORE_DENY, random.pick(List.of("/root", "/snap/")), 0, brief);
+      case "store-cut" -> fault(FaultKind.STORE_CUT, node, 0, brief * 2);
       case "store-slow" -> {
         String keys =
             random.chance(0.3)
                 ? random.pick(List.of("-", "/root", "/log/", "/snap/"))
                 : "p." + random.below(StoreFaults.PARTITIONS);
-        long delay = truncateToMicros(random.logBetween(5_000_000, SECOND));
-        yield fault(FaultKind.STORE_SLOW, at, keys, "-", delay, shortNanos * 2);
+        yield fault(FaultKind.STORE_SLOW, keys, duration(5 * MILLI, SECOND), brief * 2);
       }
       case "store-throttle" ->
-          fault(FaultKind.STORE_THROTTLE, at, "-", "-", random.logBetween(1, 100), shortNanos);
-      case "store-error" -> fault(FaultKind.STORE_ERROR, at, "-", "-", rate, shortNanos);
-      case "store-lose" -> fault(FaultKind.STORE_LOSE, at, "-", "-", rate, shortNanos);
-      case "store-late" -> fault(FaultKind.STORE_LATE, at, "-", "-", rate, shortNanos);
-      case "store-conflict" -> fault(FaultKind.STORE_CONFLICT, at, "-", "-", rate * 2, shortNanos);
+          fault(FaultKind.STORE_THROTTLE, "-", random.logBetween(1, 100), brief);
+      case "store-error" -> fault(FaultKind.STORE_ERROR, "-", rate, brief);
+      case "store-lose" -> fault(FaultKind.STORE_LOSE, "-", rate, brief);
+      case "store-late" -> fault(FaultKind.STORE_LATE, "-", rate, brief);
+      case "store-conflict" -> fault(FaultKind.STORE_CONFLICT, "-", rate * 2, brief);
       case "store-hold" ->
           fault(
               FaultKind.STORE_HOLD,
-              at,
               random.pick(WRITES),
-              "-",
               random.logBetween(1, 8),
-              truncateToMicros(random.logBetween(200_000_000, 20 * SECOND)));
-      default -> fault(FaultKind.WIPE, at, node, "-", 0, shortNanos);
+              duration(200 * MILLI, 20 * SECOND));
+      default -> fault(FaultKind.WIPE, node, 0, brief);
     };
   }
 
-  private static Fault generateOne(
-      String family, SimRandom random, int nodes, int clients, long at) {
-    String node = randomNode(random, nodes);
-    if (STORE.contains(family)) {
-      return randomStoreFault(family, random, at, node);
-    }
-    if (family.equals("log-rot")) {
-      long back = random.logBetween(1, 400) - 1;
-      FaultKind kind =
-          switch (random.below(8)) {
-            case 0 -> FaultKind.ROT_HEADER;
-            case 1 -> FaultKind.MISDIRECT;
-            default -> FaultKind.ROT_ENTRY;
-          };
-      return fault(kind, at, node, "-", back, 0);
-    }
-    String other = randomOtherNode(random, nodes, node);
-    long shortNanos = truncateToMicros(random.logBetween(1_000_000, 2 * SECOND));
-    long longNanos = truncateToMicros(random.logBetween(50_000_000, 10 * SECOND));
+  private Fault corruption(String node) {
+    long back = random.logBetween(1, 400) - 1;
+    return switch (random.below(8)) {
+      case 0 -> fault(FaultKind.ROT_HEADER, node, back, 0);
+      case 1 -> fault(FaultKind.MISDIRECT, node, back, 0);
+      default -> fault(FaultKind.ROT_ENTRY, node, back, 0);
+    };
+  }
+
+  private Fault replicaFault(String family) {
+    String node = randomNode();
+    String other = randomOtherNode(node);
+    long brief = duration(MILLI, 2 * SECOND);
+    long lasting = duration(50 * MILLI, 10 * SECOND);
     return switch (family) {
       case "crash" ->
           random.chance(0.5)
-              ? fault(FaultKind.CRASH, at, randomNodeSet(random, nodes, node), "-", 0, shortNanos)
-              : fault(FaultKind.CRASH_WITHIN, at, node, "-", random.between(1, 30), 0);
-      case "pause" -> fault(FaultKind.PAUSE, at, node, "-", random.below(2), longNanos);
-      case "partition" -> randomPartitionFault(random, nodes, at, node, other, longNanos);
-      case "flap" ->
-          fault(
-              FaultKind.FLAP,
-              at,
-              node,
-              "-",
-              truncateToMicros(random.logBetween(10_000_000, SECOND)),
-              longNanos);
-      case "clog" -> fault(FaultKind.CLOG, at, node, other, 0, longNanos);
-      case "slow" ->
-          fault(
-              FaultKind.SLOW,
-              at,
-              node,
-              "-",
-              truncateToMicros(random.logBetween(1_000_000, SECOND)),
-              longNanos);
-      case "loss" -> fault(FaultKind.LOSE, at, "-", "-", random.between(10, 600), longNanos);
-      case "kind" -> fault(FaultKind.DROP_KIND, at, "no." + random.below(20), "-", 0, shortNanos);
-      case "client" -> {
-        String client = "c" + (1 + random.below(Math.max(1, clients)));
-        yield fault(FaultKind.CUT_CLIENT, at, client, node, 0, longNanos);
-      }
-      case "disk-stall" -> fault(FaultKind.STALL_DISK, at, node, "-", 0, longNanos);
+              ? fault(FaultKind.CRASH, randomNodeSet(node), 0, brief)
+              : fault(FaultKind.CRASH_WITHIN, node, random.between(1, 30), 0);
+      case "pause" -> fault(FaultKind.PAUSE, node, random.below(2), lasting);
+      case "partition" ->
+          switch (random.below(6)) {
+            case 0 -> linkFault(FaultKind.CUT, node, other, lasting);
+            case 1 -> linkFault(FaultKind.CUT_ONE_WAY, node, other, lasting);
+            case 2 -> fault(FaultKind.MUTE, node, 0, lasting);
+            case 3 -> fault(FaultKind.DEAFEN, node, 0, lasting);
+            case 4 -> fault(FaultKind.PARTITION, randomNodeSet(node), 0, lasting);
+            default -> fault(FaultKind.ISOLATE, node, 0, lasting);
+          };
+      case "flap" -> fault(FaultKind.FLAP, node, duration(10 * MILLI, SECOND), lasting);
+      case "clog" -> linkFault(FaultKind.CLOG, node, other, lasting);
+      case "slow" -> fault(FaultKind.SLOW, node, duration(MILLI, SECOND), lasting);
+      case "loss" -> fault(FaultKind.LOSE, "-", random.between(10, 600), lasting);
+      case "kind" -> fault(FaultKind.DROP_KIND, "no." + random.below(20), 0, brief);
+      case "client" ->
+          linkFault(
+              FaultKind.CUT_CLIENT, "c" + (1 + random.below(Math.max(1, clients))), node, lasting);
+      case "disk-stall" -> fault(FaultKind.STALL_DISK, node, 0, lasting);
       case "disk-error" ->
           switch (random.below(4)) {
-            case 0 ->
-                fault(
-                    FaultKind.FILL_DISK, at, randomNodeSet(random, nodes, node), "-", 0, longNanos);
-            case 1 -> fault(FaultKind.FAIL_READ, at, node, "-", 0, 0);
-            default -> fault(FaultKind.FAIL_SYNC, at, node, "-", 0, 0);
+            case 0 -> fault(FaultKind.FILL_DISK, randomNodeSet(node), 0, lasting);
+            case 1 -> fault(FaultKind.FAIL_READ, node, 0, 0);
+            default -> fault(FaultKind.FAIL_SYNC, node, 0, 0);
           };
       case "disk-rot" ->
           random.chance(0.8)
-              ? fault(FaultKind.ROT, at, node, "-", random.below(20), 0)
-              : fault(FaultKind.ROT_SNAPSHOT, at, node, "-", 0, 0);
+              ? fault(FaultKind.ROT, node, random.below(20), 0)
+              : fault(FaultKind.ROT_SNAPSHOT, node, 0, 0);
       case "disk-tail" -> {
         FaultKind kind = random.chance(0.5) ? FaultKind.LOSE_TAIL : FaultKind.LOSE_MARKER;
-        yield fault(kind, at, node, "-", random.between(1, 10), shortNanos);
+        yield fault(kind, node, random.between(1, 10), brief);
       }
-      case "disk-lost" -> fault(FaultKind.LOSE_DISK, at, node, "-", 0, shortNanos);
+      case "disk-lost" -> fault(FaultKind.LOSE_DISK, node, 0, brief);
       case "old-copy" ->
-          fault(
-              FaultKind.ROLL_BACK,
-              at,
-              node,
-              "-",
-              random.below(2),
-              truncateToMicros(random.logBetween(100_000_000, 3 * SECOND)));
-      case "members" ->
-          fault(FaultKind.CHANGE_MEMBERS, at, "-", "-", random.between(1, 1 << 30), 0);
+          fault(FaultKind.ROLL_BACK, node, random.below(2), duration(100 * MILLI, 3 * SECOND));
+      case "members" -> fault(FaultKind.CHANGE_MEMBERS, "-", randomSeed(), 0);
       case "move" ->
           random.chance(0.6)
-              ? fault(
-                  FaultKind.MOVE,
-                  at,
-                  node,
-                  "-",
-                  random.chance(0.5) ? 0 : longNanos / 2_000 * 1_000,
-                  shortNanos)
-              : fault(FaultKind.REUSE_IP, at, other, node, longNanos, shortNanos);
-      case "reset" -> fault(FaultKind.RESET, at, node, "-", 0, 0);
-      case "other-group" ->
-          fault(FaultKind.OTHER_GROUP, at, node, "-", random.between(1, 1 << 30), 0);
+              ? fault(FaultKind.MOVE, node, random.chance(0.5) ? 0 : lasting / 2_000 * 1_000, brief)
+              : new Fault(FaultKind.REUSE_IP, atNanos, other, node, lasting, brief);
+      case "reset" -> fault(FaultKind.RESET, node, 0, 0);
+      case "other-group" -> fault(FaultKind.OTHER_GROUP, node, randomSeed(), 0);
       case "drift" -> {
         long ppm = random.chance(0.8) ? DRIFT_PPM_MAX : random.between(0, DRIFT_PPM_MAX);
-        yield fault(FaultKind.DRIFT, at, node, "-", random.chance(0.5) ? ppm : -ppm, 0);
+        yield fault(FaultKind.DRIFT, node, randomSign(ppm), 0);
       }
-      case "clock" -> {
-        long jump = truncateToMicros(random.logBetween(SECOND / 10, 2 * YEAR));
-        yield fault(FaultKind.STEP_CLOCK, at, node, "-", random.chance(0.5) ? jump : -jump, 0);
-      }
+      case "clock" ->
+          fault(FaultKind.STEP_CLOCK, node, randomSign(duration(SECOND / 10, 2 * YEAR)), 0);
       default ->
           throw new IllegalArgumentException(
               "fault family \"" + family + "\" is unknown; use one of " + ALL);
     };
   }
 
-  private static Fault randomPartitionFault(
-      SimRandom random, int nodes, long at, String node, String other, long duration) {
-    return switch (random.below(6)) {
-      case 0 -> fault(FaultKind.CUT, at, node, other, 0, duration);
-      case 1 -> fault(FaultKind.CUT_ONE_WAY, at, node, other, 0, duration);
-      case 2 -> fault(FaultKind.MUTE, at, node, "-", 0, duration);
-      case 3 -> fault(FaultKind.DEAFEN, at, node, "-", 0, duration);
-      case 4 ->
-          fault(FaultKind.PARTITION, at, randomNodeSet(random, nodes, node), "-", 0, duration);
-      default -> fault(FaultKind.ISOLATE, at, node, "-", 0, duration);
-    };
+  private Fault fault(FaultKind kind, String target, long amount, long forNanos) {
+    return new Fault(kind, atNanos, target, "-", amount, forNanos);
   }
 
-  private static Fault fault(
-      FaultKind kind, long at, String target, String other, long amount, long duration) {
-    return new Fault(kind, at, target, other, amount, duration);
+  private Fault linkFault(FaultKind kind, String from, String to, long forNanos) {
+    return new Fault(kind, atNanos, from, to, 0, forNanos);
   }
 
-  private static String randomNode(SimRandom random, int nodes) {
+  /** Returns a whole number of microseconds, which is shorter in a script. */
+  private long duration(long minNanos, long maxNanos) {
+    return random.logBetween(minNanos, maxNanos) / 1_000 * 1_000;
+  }
+
+  private long randomSeed() {
+    return random.between(1, 1 << 30);
+  }
+
+  private long randomSign(long value) {
+    return random.chance(0.5) ? value : -value;
+  }
+
+  private String randomNode() {
     return random.chance(0.4) ? "leader" : "n" + (1 + random.below(nodes));
   }
 
-  private static String randomOtherNode(SimRandom random, int nodes, String node) {
+  private String randomOtherNode(String node) {
     String other = "n" + (1 + random.below(nodes));
     return other.equals(node) ? "n" + (1 + other.charAt(1) % nodes) : other;
   }
 
   /** Picks the target replicas: usually one, sometimes several. */
-  private static String randomNodeSet(SimRandom random, int nodes, String node) {
+  private String randomNodeSet(String node) {
     if (nodes == 1 || random.chance(0.7)) {
       return node;
     }
@@ -324,9 +302,5 @@ public final class FaultScheduleGenerator {
       }
     }
     return nodeSet.toString();
-  }
-
-  private static long truncateToMicros(long nanos) {
-    return nanos / 1_000 * 1_000;
   }
 }

@@ -2,13 +2,12 @@
 
 package io.quorate.sim.fault;
 
-import java.util.List;
+import static io.quorate.sim.fault.FaultScheduleGenerator.WRITES;
+
 import org.jspecify.annotations.Nullable;
 
 /** Checks that {@link FaultInjector} can execute a scripted fault as it is written. */
 public final class FaultValidator {
-  private static final List<String> WRITE_KINDS =
-      List.of("create", "replace", "delete", "put", "any");
 
   private FaultValidator() {}
 
@@ -21,16 +20,15 @@ public final class FaultValidator {
     FaultKind kind = fault.kind();
     requireNonNegative("the start time", fault.atNanos());
     requireNonNegative("the duration", fault.forNanos());
-    if (isRate(kind) && (fault.amount() < 0 || fault.amount() > 1000)) {
+    if (kind.accepts("by PERMILLE") && (fault.amount() < 0 || fault.amount() > 1000)) {
       throw invalid(fault, "requires a per-mille rate between 0 and 1000, was " + fault.amount());
     }
-    if (fault.amount() < 0 && !allowsNegativeAmount(kind)) {
+    if (fault.amount() < 0 && !kind.accepts("by -")) {
       throw invalid(fault, "does not accept a negative value after \"by\"");
     }
-    if (kind == FaultKind.STORE_HOLD && !WRITE_KINDS.contains(fault.place())) {
+    if (kind == FaultKind.STORE_HOLD && !WRITES.contains(fault.place())) {
       throw invalid(
-          fault,
-          "takes one of " + String.join(", ", WRITE_KINDS) + ", was \"" + fault.place() + '"');
+          fault, "takes one of " + String.join(", ", WRITES) + ", was \"" + fault.place() + '"');
     }
     if (kind == FaultKind.DROP_KIND
         && fault.place().startsWith("no.")
@@ -52,18 +50,18 @@ public final class FaultValidator {
   /** Returns a warning if the fault or one of its arguments has no effect, or null otherwise. */
   public static @Nullable String warning(Fault fault) {
     FaultKind kind = fault.kind();
-    if (fault.amount() != 0 && !kind.takesTime() && !kind.takesNumber()) {
+    if (fault.amount() != 0 && !kind.accepts("by")) {
       return kind.word() + " does not take an amount. Remove \"by\"";
     }
-    if (fault.forNanos() != 0 && !takesDuration(kind)) {
+    if (fault.forNanos() != 0 && !kind.accepts("for")) {
       return kind.word() + " does not take a duration. Remove \"for\"";
     }
-    if (fault.amount() == 0 && needsAmount(kind)) {
+    if (fault.amount() == 0 && kind.requires("by")) {
       return kind.word()
           + " has no effect without an amount. Add one, for example: by "
           + (kind.takesTime() ? "100ms" : "100");
     }
-    if (fault.forNanos() == 0 && needsDuration(kind)) {
+    if (fault.forNanos() == 0 && kind.requires("for")) {
       return kind.word() + " has no effect without a duration. Add one, for example: for 500ms";
     }
     if (kind.places() == 2 && fault.place().equals(fault.other())) {
@@ -72,7 +70,7 @@ public final class FaultValidator {
     if (kind == FaultKind.PARTITION && hasClient(fault.place())) {
       return "\"partition\" does not affect clients. Use \"cut-client\" instead";
     }
-    if (changesMembers(kind) && fault.place().matches("leader|follower")) {
+    if (kind.targets("MEMBER") && fault.place().matches("leader|follower")) {
       return kind.word()
           + " does not support the target \""
           + fault.place()
@@ -83,74 +81,17 @@ public final class FaultValidator {
 
   private static void validateTarget(Fault fault, String target) {
     FaultKind kind = fault.kind();
-    if (target.contains("+")
-        && (affectsLinks(kind)
-            || changesMembers(kind)
-            || kind == FaultKind.STORE_CUT
-            || kind == FaultKind.HOLD_UP)) {
+    if (target.contains("+") && !kind.targets("NODES") && !kind.targets("SIDE")) {
       throw invalid(
           fault, "does not accept the target list " + target + ". Write one line for each target");
     }
-    if (hasClient(target)
-        && !affectsLinks(kind)
-        && !changesMembers(kind)
-        && kind != FaultKind.PARTITION) {
+    if (hasClient(target) && (kind.targets("NODE") || kind.targets("NODES"))) {
       throw invalid(fault, "applies only to replicas, but the target is " + target);
     }
   }
 
   private static boolean hasClient(String targets) {
     return targets.matches("(.*\\+)?c[0-9]+(\\+.*)?");
-  }
-
-  private static boolean changesMembers(FaultKind kind) {
-    return kind.family().equals("members");
-  }
-
-  /** Returns true if each target is one end of a link, which may be a replica or a client. */
-  private static boolean affectsLinks(FaultKind kind) {
-    return switch (kind) {
-      case ISOLATE, MUTE, DEAFEN, FLAP, SLOW -> true;
-      case CUT, CUT_ONE_WAY, CUT_CLIENT, CLOG, DROP, DELAY, RECONNECT -> true;
-      default -> false;
-    };
-  }
-
-  private static boolean isRate(FaultKind kind) {
-    return switch (kind) {
-      case LOSE, STORE_ERROR, STORE_LOSE, STORE_LATE, STORE_CONFLICT -> true;
-      default -> false;
-    };
-  }
-
-  /**
-   * Returns true if the fault accepts a negative amount, as it does for clock offsets, drift rates
-   * and seeds.
-   */
-  private static boolean allowsNegativeAmount(FaultKind kind) {
-    return switch (kind) {
-      case STEP_CLOCK, DRIFT, ELECTION_STORM, OTHER_GROUP, CHANGE_MEMBERS -> true;
-      default -> false;
-    };
-  }
-
-  private static boolean needsAmount(FaultKind kind) {
-    return switch (kind) {
-      case SLOW, STEP_CLOCK, STORE_SLOW, STORE_THROTTLE -> true;
-      default -> isRate(kind);
-    };
-  }
-
-  private static boolean takesDuration(FaultKind kind) {
-    return switch (kind) {
-      // For these faults, the duration is the time until the replica restarts.
-      case LOSE_TAIL, LOSE_MARKER, LOSE_DISK, ROLL_BACK -> true;
-      default -> kind.lasts();
-    };
-  }
-
-  private static boolean needsDuration(FaultKind kind) {
-    return kind == FaultKind.FLAP || kind == FaultKind.STALL_DISK || kind == FaultKind.DELAY;
   }
 
   private static void requireNonNegative(String name, long nanos) {

@@ -10,7 +10,9 @@ import io.quorate.core.identity.DirectoryTools;
 import io.quorate.core.identity.Membership;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
@@ -25,44 +27,39 @@ import org.jspecify.annotations.Nullable;
  */
 final class ForeignGroupInjector {
   /** A replica of the foreign group, together with its data directory. */
-  private final class ForeignReplica implements SmallFile {
+  private final class ForeignReplica {
     private final NodeId name;
-    private byte @Nullable [] content;
+    private final SmallFile file = new SimDisk().members();
     private Membership replica;
 
     ForeignReplica(NodeId name) {
       this.name = name;
-      DirectoryTools.initialize(this, names, identity);
+      DirectoryTools.initialize(file, names, identity);
       this.replica = start();
     }
 
     Membership start() {
-      Membership started = Membership.read(this, name, names, random.nextLong());
+      Membership started = Membership.read(file, name, names, random.nextLong());
       started.recordStartup(
           "", () -> new ReplicaStatus(name, Role.FOLLOWER, "", 1, null, "", 1, 0, 0, 0, List.of()));
 
       return started;
     }
-
-    @Override
-    public byte @Nullable [] read() {
-      return content;
-    }
-
-    @Override
-    public void replace(byte[] bytes) {
-      content = bytes;
-    }
   }
 
+  private final World world;
   private final List<NodeId> names;
   private final SimRandom random;
   private final GroupIdentity identity;
   private final List<ForeignReplica> directories = new ArrayList<>();
 
-  ForeignGroupInjector(List<NodeId> names, SimRandom random) {
-    this.names = names;
-    this.random = random;
+  ForeignGroupInjector(SimCluster cluster, long seed) {
+    this.world = cluster.world();
+    this.names =
+        cluster.isOperated()
+            ? cluster.nodes().stream().map(SimNode::id).distinct().toList()
+            : cluster.members();
+    this.random = new SimRandom(seed);
     this.identity = GroupIdentity.of(random.nextLong());
     names.forEach(name -> directories.add(new ForeignReplica(name)));
     for (int steps = 1 + random.below(6); steps > 0; steps--) {
@@ -79,7 +76,7 @@ final class ForeignGroupInjector {
       case 0 -> changed.replica = changed.start();
       case 1 -> {
         DirectoryTools.replaceLostDisk(
-            changed, changed.name, changed.replica.report(true, false, List.of()));
+            changed.file, changed.name, changed.replica.report(true, false, List.of()));
         changed.replica = changed.start();
       }
       default -> {
@@ -99,7 +96,7 @@ final class ForeignGroupInjector {
    * Attempts a handshake from each replica of the other group, and checks that the node rejects it.
    * Does nothing if the node does not know its own group id yet.
    */
-  void connectTo(SimNode node, World world) {
+  void connectTo(SimNode node) {
     Membership target = node.membership();
     if (target == null || !target.identity().isKnown()) {
       return;

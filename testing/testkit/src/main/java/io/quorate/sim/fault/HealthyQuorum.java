@@ -45,7 +45,10 @@ public final class HealthyQuorum {
   private static List<NodeId> usableVoters(
       SimCluster cluster, List<SimNode> healthy, int commitQuorum) {
     List<NodeId> intact =
-        healthy.stream().filter(node -> !node.isRejoiningAfterWipe()).map(SimNode::id).toList();
+        healthy.stream()
+            .filter(node -> !node.data().isRejoiningAfterWipe())
+            .map(SimNode::id)
+            .toList();
     Configuration committed = configurations(cluster).getFirst();
     List<NodeId> others = committed.voters().stream().filter(id -> !intact.contains(id)).toList();
     boolean mayHaveMissedCommit =
@@ -68,7 +71,7 @@ public final class HealthyQuorum {
         voters.stream()
             .filter(node -> !node.equals(victim) && !cluster.expended().contains(node.machine()))
             .toList();
-    long empty = intact.stream().filter(SimNode::isEmptyAfterWipe).count();
+    long empty = intact.stream().filter(node -> node.data().isEmptyAfterWipe()).count();
     return !cluster.isOperated() && empty > 0 && 2 * (intact.size() - empty) <= voters.size();
   }
 

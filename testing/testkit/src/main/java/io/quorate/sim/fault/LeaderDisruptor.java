@@ -6,7 +6,6 @@ import io.quorate.core.protocol.AdminCommand;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.net.Link;
-import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
@@ -116,19 +115,15 @@ final class LeaderDisruptor {
   }
 
   private void cut(SimNode from, SimNode to) {
-    Link link = link(from, to);
+    Link link = from.linkTo(to);
     link.cut();
     undo.add(link::repair);
   }
 
   private void stall(SimNode from, SimNode to) {
-    Link link = link(from, to);
+    Link link = from.linkTo(to);
     link.clog();
     undo.add(link::unclog);
-  }
-
-  private Link link(SimNode from, SimNode to) {
-    return cluster.network().link(from.machine().value(), to.machine().value());
   }
 
   List<SimNode> peersOf(SimNode node) {
@@ -140,6 +135,6 @@ final class LeaderDisruptor {
   }
 
   private void trace(String text) {
-    world.trace(TraceKind.FAULT, "world", null, "election storm " + text, 0);
+    world.traceFault("election storm " + text);
   }
 }

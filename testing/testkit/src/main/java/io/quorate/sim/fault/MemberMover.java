@@ -9,7 +9,6 @@ import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberChange;
 import io.quorate.core.identity.Membership;
 import io.quorate.core.protocol.AdminCommand;
-import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.SimAddresses;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
@@ -37,15 +36,15 @@ final class MemberMover {
   MemberMover(SimCluster cluster) {
     this.cluster = cluster;
     world = cluster.world();
-    addresses = SimAddresses.of(cluster);
+    addresses = cluster.addresses();
   }
 
   /** Restarts two machines. The first gets the IP address of the second, and DNS follows late. */
   void reuseIp(SimNode taker, SimNode holder, long dnsDelayNanos) {
-    String reused = NodeLocation.of(holder).ip();
-    relocate(holder, NodeLocation.of(holder).address(), addresses.newIp(), dnsDelayNanos);
+    String reused = holder.location().ip();
+    relocate(holder, holder.location().address(), addresses.newIp(), dnsDelayNanos);
     if (!taker.equals(holder)) {
-      relocate(taker, NodeLocation.of(taker).address(), reused, dnsDelayNanos);
+      relocate(taker, taker.location().address(), reused, dnsDelayNanos);
     }
   }
 
@@ -59,7 +58,7 @@ final class MemberMover {
     }
     moves++;
     String ip = freedIp != null && moves % 2 == 0 ? freedIp : addresses.newIp();
-    freedIp = NodeLocation.of(node).ip();
+    freedIp = node.location().ip();
     relocate(node, node.machine() + "-" + moves + ":1", ip, 0);
     announceNanos.put(node.id(), world.now() + announceDelayNanos);
     world.coverage().hit("move.moved");
@@ -70,7 +69,7 @@ final class MemberMover {
   }
 
   private void relocate(SimNode node, String address, String ip, long dnsDelayNanos) {
-    NodeLocation.of(node).moveTo(address, ip);
+    node.location().moveTo(address, ip);
     addresses.publish(address, ip, dnsDelayNanos);
   }
 
@@ -95,7 +94,7 @@ final class MemberMover {
   }
 
   static String hostOf(SimNode node) {
-    String address = NodeLocation.of(node).address();
+    String address = node.location().address();
     return address.substring(0, address.indexOf(':'));
   }
 
@@ -105,9 +104,9 @@ final class MemberMover {
       SimNode leader = cluster.leader();
       Configuration members = committedAt(leader);
       Member member = members == null ? null : members.member(id);
-      String address = NodeLocation.of(cluster.node(id)).address();
+      String address = cluster.node(id).location().address();
       if (world.now() >= dueNanos) {
-        cluster.nodes().forEach(node -> NodeLocation.of(node).relist(id, address));
+        cluster.nodes().forEach(node -> node.location().relist(id, address));
         if (leader == null && cluster.bucket() == null) {
           restartIfSeveralMoved(cluster.node(id));
         }
@@ -137,7 +136,7 @@ final class MemberMover {
     Configuration known = committedAt(node);
     if (known != null
         && known.members().stream().filter(member -> !hasCurrentAddress(member)).count() > 1
-        && NodeLocation.of(node).isFileEdited()) {
+        && node.location().isFileEdited()) {
       world.coverage().hit("move.restarted with the updated file");
       node.crash();
       node.start();

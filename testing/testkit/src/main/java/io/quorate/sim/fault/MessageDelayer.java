@@ -136,6 +136,6 @@ final class MessageDelayer implements World.Listener {
   }
 
   private void trace(String text) {
-    world.trace(TraceKind.FAULT, "world", null, "election storm " + text, 0);
+    world.traceFault("election storm " + text);
   }
 }

@@ -4,7 +4,6 @@ package io.quorate.sim.fault;
 
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
@@ -80,7 +79,7 @@ public final class MinorityOutage {
   /** Heals all machines. */
   public void end() {
     ended = true;
-    world.trace(TraceKind.FAULT, "world", null, "the minority heals", 0);
+    world.traceFault("the minority heals");
     cluster.heal();
   }
 
@@ -88,7 +87,7 @@ public final class MinorityOutage {
   public void note(SimNode node, String defect) {
     defects.add(node.machine() + " " + defect);
     world.coverage().hit("minority." + defect);
-    world.trace(TraceKind.FAULT, "world", null, "minority: " + defects.getLast(), 0);
+    world.traceFault("minority: " + defects.getLast());
   }
 
   private void inject(SimNode node, Defect defect) {
@@ -117,10 +116,10 @@ public final class MinorityOutage {
   private void cutLinks(SimNode node, double outgoingRate, double incomingRate) {
     for (SimNode peer : cluster.nodes()) {
       if (peer != node && random.chance(outgoingRate)) {
-        cluster.network().link(node.machine().value(), peer.machine().value()).cut();
+        node.linkTo(peer).cut();
       }
       if (peer != node && random.chance(incomingRate)) {
-        cluster.network().link(peer.machine().value(), node.machine().value()).cut();
+        peer.linkTo(node).cut();
       }
     }
   }

@@ -7,7 +7,6 @@ import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.world.SimRandom;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a replica miss a switch to S3. It then returns during a store outage, as the only peer of a
@@ -45,9 +44,9 @@ public final class MissedSwitchInjector {
   private void awaitSwitch(SimNode outdated, long remainingMillis) {
     SimNode leader = cluster.leader();
     if (cluster.bucket() != null && leader != null && leader.generation() == cluster.switches()) {
-      cluster.world().coverage().hit("switch.outdated peer meets an empty disk");
+      cluster.world().coverage().hit("switch.outdated peer of an empty disk");
       long outageMillis = random.between(1_000, 4_000);
-      plan(FaultKind.STORE_OUTAGE, null, outageMillis);
+      plan(FaultKind.STORE_OUTAGE, leader, outageMillis);
       for (SimNode node : cluster.nodes()) {
         if (node != outdated && node != leader) {
           plan(FaultKind.CRASH, node, outageMillis);
@@ -65,8 +64,7 @@ public final class MissedSwitchInjector {
     cluster.world().after(1_000 * MILLI, () -> active = false);
   }
 
-  private void plan(FaultKind kind, @Nullable SimNode node, long millis) {
-    String target = node == null ? "-" : node.machine().value();
-    injector.plan(List.of(new Fault(kind, cluster.world().now(), target, "-", 0, millis * MILLI)));
+  private void plan(FaultKind kind, SimNode node, long millis) {
+    injector.plan(List.of(injector.now(kind, node, 0, millis * MILLI)));
   }
 }

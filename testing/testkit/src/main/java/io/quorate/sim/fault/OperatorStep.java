@@ -52,7 +52,10 @@ public enum OperatorStep {
 
   private static final long MILLI = 1_000_000;
 
-  /** Sequences in which an old or empty machine meets the group. Single steps rarely form them. */
+  /**
+   * Sequences in which an old or empty machine connects to the group. Single steps rarely form
+   * them.
+   */
   private static final List<List<OperatorStep>> INCIDENTS =
       List.of(
           List.of(WIPE, RECONNECT),

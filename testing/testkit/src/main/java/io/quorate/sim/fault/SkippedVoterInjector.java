@@ -9,7 +9,6 @@ import io.quorate.core.runtime.switching.BackendSwitchStatus.Phase;
 import io.quorate.sim.cluster.SimBackendSwitchManager;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.SimRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +16,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Forces a switch from S3 without one voter. That voter returns, commits entries and is wiped. Its
- * only peer is then an outdated voter that has never met it.
+ * only peer is then an outdated voter that has never connected to it.
  */
 public final class SkippedVoterInjector implements BackendSwitchScheduler.Checks {
   private static final long MILLI = 1_000_000;
@@ -89,7 +88,9 @@ public final class SkippedVoterInjector implements BackendSwitchScheduler.Checks
     }
 
     private void record() {
-      cut(skipped, outdated);
+      injector.inject(
+          new Fault(
+              FaultKind.CUT, cluster.world().now(), skipped.toString(), outdated.toString(), 0, 0));
       inject(FaultKind.RESTART, skipped);
       await(this::isRecorded, WAIT_MILLIS_MAX, this::commit);
     }
@@ -101,7 +102,7 @@ public final class SkippedVoterInjector implements BackendSwitchScheduler.Checks
 
     private void commit() {
       inject(FaultKind.CRASH, outdated);
-      // While the old log is in the bucket, an empty directory cannot tell that it has lost data.
+      // While the old log is in the bucket, an empty directory cannot detect that it has lost data.
       await(() -> isCurrent(skipped), WAIT_MILLIS_MAX, () -> after(100, 1_000, this::wipe));
     }
 
@@ -114,7 +115,7 @@ public final class SkippedVoterInjector implements BackendSwitchScheduler.Checks
       others.forEach(node -> inject(FaultKind.CRASH, node));
       boolean joins = random.chance(0.7);
       String fault = "wipe " + skipped.id() + (joins ? ", add --join" : "") + ", heal the network";
-      cluster.world().trace(TraceKind.FAULT, "world", null, fault, 0);
+      cluster.world().traceFault(fault);
       Membership lost = skipped.membership();
       skipped.wipe();
       var file =
@@ -166,20 +167,8 @@ public final class SkippedVoterInjector implements BackendSwitchScheduler.Checks
               });
     }
 
-    private void cut(SimNode one, SimNode other) {
-      injector.inject(
-          new Fault(
-              FaultKind.CUT,
-              cluster.world().now(),
-              one.machine().value(),
-              other.machine().value(),
-              0,
-              0));
-    }
-
     private void inject(FaultKind kind, SimNode node) {
-      String target = kind.places() == 0 ? "-" : node.machine().value();
-      injector.inject(new Fault(kind, cluster.world().now(), target, "-", 0, 0));
+      injector.inject(injector.now(kind, node, 0, 0));
     }
   }
 }

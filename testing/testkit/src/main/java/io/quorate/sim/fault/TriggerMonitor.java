@@ -19,6 +19,7 @@ final class TriggerMonitor {
   private final SimCluster cluster;
   private final Consumer<Fault> injector;
   private final List<PendingFault> waiting = new ArrayList<>();
+  private boolean subscribed;
 
   /**
    * A fault whose trigger condition has not been met yet. It records the initial leader, so that
@@ -44,6 +45,10 @@ final class TriggerMonitor {
 
   /** Arms the trigger at the fault's start time. */
   void arm(Fault fault, Trigger trigger) {
+    if (!subscribed) {
+      subscribed = true;
+      world.subscribe(this::onTraceEvent);
+    }
     world.at(
         fault.atNanos(),
         () -> {
@@ -55,9 +60,7 @@ final class TriggerMonitor {
             injector.accept(fault);
             return;
           }
-          if (waiting.isEmpty()) {
-            world.listen(this::onTraceEvent);
-          }
+
           waiting.add(new PendingFault(fault, trigger, name));
         });
   }

@@ -44,7 +44,7 @@ record AppliedCommand(
 
   /** Replays this command on the given state machine. */
   CommandOutcome replayOn(StateMachine machine) {
-    ReplayContext context = ReplayContext.forReplay(this);
+    ReplayContext context = new ReplayContext(this);
     return isUpgrade()
         ? context.upgrade(machine, fromVersion)
         : context.apply(machine, command.clone());

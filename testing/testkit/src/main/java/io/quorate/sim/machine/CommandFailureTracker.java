@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Detects a state machine that throws an exception for every command. No other check detects this,
  * because all replicas throw the same exceptions. Outcomes are accumulated across seeds, because in
- * a short run all commands may fail by chance.
+ * a short run all commands may happen to fail.
  *
  * @hidden
  */

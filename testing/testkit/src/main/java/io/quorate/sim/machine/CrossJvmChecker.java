@@ -33,18 +33,17 @@ public final class CrossJvmChecker {
   private long batchBytes;
 
   /** Creates a checker, which does nothing unless the configuration enables the audit. */
-  public CrossJvmChecker(
-      StateMachineTestConfig<?, ?, ?> config, int jvms, Consumer<String> skipped) {
+  public CrossJvmChecker(StateMachineTestConfig<?, ?, ?> config, Consumer<String> skipped) {
     this.config = config;
-    this.jvms = jvms;
+    this.jvms = config.jvms;
     this.skipped = reason -> skipped.accept("the replay in other JVMs: " + reason);
   }
 
   /** Adds a run that has passed. Returns true if {@link #check} is due, to bound memory use. */
   public boolean add(long seed, StateMachineWorkload<?, ?, ?> run) {
-    if (config.audit() && jvms == 0) {
+    if (config.audit && jvms == 0) {
       skipped.accept("it is disabled by jvms(0)");
-    } else if (config.audit()) {
+    } else if (config.audit) {
       runsBySeed.put(seed, List.copyOf(run.commands()));
       for (AppliedCommand applied : run.commands()) {
         byte[] result = applied.outcome().result();
@@ -100,7 +99,7 @@ public final class CrossJvmChecker {
   }
 
   private @Nullable String describe(AppliedCommand applied, Step one, Step other) {
-    ValueFormatters formatters = config.formatters();
+    ValueFormatters formatters = config.formatters;
     String part = one.outcome().findDifference(other.outcome());
     if (part == null) {
       return one.stateHash() == other.stateHash()

@@ -5,10 +5,7 @@ package io.quorate.sim.machine;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.DeterminismAudit;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
-import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -26,14 +23,10 @@ final class DivergenceAnalyzer {
 
   private final Supplier<? extends StateMachine> factory;
   private final ExecutionLog log;
-  private final TreeMap<Long, List<RecordedQuery>> queries = new TreeMap<>();
 
   private DivergenceAnalyzer(Supplier<? extends StateMachine> factory, ExecutionLog log) {
     this.factory = factory;
     this.log = log;
-    for (RecordedQuery question : log.queries()) {
-      queries.computeIfAbsent(question.index(), index -> new ArrayList<>()).add(question);
-    }
   }
 
   /** Returns the first defect found in the state machine, or null. */
@@ -56,10 +49,7 @@ final class DivergenceAnalyzer {
    * its results with those of the run. Returns the first mismatch, or null.
    */
   static @Nullable String compare(Supplier<? extends StateMachine> factory, ExecutionLog log) {
-    return new DivergenceAnalyzer(factory, log).compareAnswers();
-  }
 
-  private @Nullable String compareAnswers() {
     StateMachine model = factory.get();
     for (AppliedCommand applied : log.commands()) {
       CommandOutcome outcome = applied.replayOn(model);
@@ -67,7 +57,7 @@ final class DivergenceAnalyzer {
       if (difference != null) {
         return "replay produced a different " + difference + " for " + log.format(applied);
       }
-      for (RecordedQuery question : queries.getOrDefault(applied.index(), List.of())) {
+      for (RecordedQuery question : log.queriesAfter(applied)) {
         if (!Arrays.equals(question.answer(), model.query(question.query().clone(), question))) {
           return "a query result differs from that of a state machine that replayed all commands up"
               + " to "
@@ -191,7 +181,7 @@ final class DivergenceAnalyzer {
   /** Checks that queries do not modify the state. */
   private @Nullable StateMachineDefect checkQueries(
       StateMachine model, byte[] state, AppliedCommand applied) {
-    for (RecordedQuery question : queries.getOrDefault(applied.index(), List.of())) {
+    for (RecordedQuery question : log.queriesAfter(applied)) {
       model.query(question.query().clone(), question);
       if (!Arrays.equals(state, StateSerializer.serialize(model))) {
         return new StateMachineDefect(

@@ -7,8 +7,10 @@ import io.quorate.sim.workload.PublishedEventTracker;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,7 @@ final class ExecutionLog {
   private final TreeMap<Long, AppliedCommand> commands = new TreeMap<>();
   private final TreeMap<Long, Integer> states = new TreeMap<>();
   private final List<RecordedQuery> queries = new ArrayList<>();
+  private final Map<Long, List<RecordedQuery>> queriesByIndex = new HashMap<>();
   private final Set<String> skippedChecks = new LinkedHashSet<>();
   private final PublishedEventTracker events = new PublishedEventTracker();
   private @Nullable String rejection;
@@ -152,12 +155,18 @@ final class ExecutionLog {
   void onQueryCompleted(RecordedQuery query) {
     if (queries.size() < QUERIES_MAX) {
       queries.add(query);
+      queriesByIndex.computeIfAbsent(query.index(), _ -> new ArrayList<>()).add(query);
     }
   }
 
   /** Returns the completed queries in response order. */
   List<RecordedQuery> queries() {
     return queries;
+  }
+
+  /** Returns the queries that saw the state after a command. */
+  List<RecordedQuery> queriesAfter(AppliedCommand applied) {
+    return queriesByIndex.getOrDefault(applied.index(), List.of());
   }
 
   /** Formats a command for a report. */

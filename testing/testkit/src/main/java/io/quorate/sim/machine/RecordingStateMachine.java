@@ -15,7 +15,6 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.Predicate;
@@ -43,7 +42,7 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
       ExecutionTree tree,
       LoadProfile profile,
       boolean isNewCode) {
-    this.machine = (isNewCode ? config.latest() : config.factory()).get();
+    this.machine = (isNewCode ? config.latest() : config.factory).get();
     this.isNewCode = isNewCode;
     this.node = node;
     this.config = config;
@@ -83,7 +82,7 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
 
   @Override
   public void upgrade(int fromVersion, ApplyContext context) {
-    ReplayContext recording = ReplayContext.of(context);
+    ReplayContext recording = new ReplayContext(context);
     CommandOutcome outcome = recording.upgrade(machine, fromVersion);
     AppliedCommand applied = record(recording, fromVersion, new byte[0], outcome);
     if (outcome.thrown() != null) {
@@ -95,7 +94,7 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
   public byte[] apply(byte[] command, ApplyContext context) {
     profile.onApply(node);
     byte[] kept = command.clone();
-    ReplayContext recording = ReplayContext.of(context);
+    ReplayContext recording = new ReplayContext(context);
     byte[] result = null;
     RuntimeException thrown = null;
     try {
@@ -120,7 +119,7 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
       ReplayContext context, int fromVersion, byte[] command, CommandOutcome outcome) {
     // Until the new version is active, replicas may run different code, so do not compare exception
     // messages or snapshot bytes.
-    UpgradeSpec upgrade = config.upgrade();
+    UpgradeSpec upgrade = config.upgrade;
     boolean mixed = upgrade != null && context.version() <= upgrade.oldVersion();
     AppliedCommand applied =
         new AppliedCommand(
@@ -134,7 +133,7 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
             context.cancelled());
     log = tree.follow(log, index, applied);
     index = context.index();
-    log.onApplied(node, applied, config.audit() && !mixed ? stateHash() : null);
+    log.onApplied(node, applied, config.audit && !mixed ? stateHash() : null);
     if (outcome.thrown() == null) {
       log.events().onPublished(index, context.published());
     }
@@ -143,18 +142,16 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
   }
 
   private void checkInvariants(@Nullable AppliedCommand applied) {
-    config
-        .invariants()
-        .forEach((name, invariant) -> {
-          if (!holds(name, invariant)) {
-            String what = "the invariant \"" + name + "\" is violated on " + node + " by ";
-            if (applied == null) {
-              world.fail(what + "a snapshot");
-            } else {
-              log.fail(applied, what);
-            }
-          }
-        });
+    config.invariants.forEach((name, invariant) -> {
+      if (!holds(name, invariant)) {
+        String what = "the invariant \"" + name + "\" is violated on " + node + " by ";
+        if (applied == null) {
+          world.fail(what + "a snapshot");
+        } else {
+          log.fail(applied, what);
+        }
+      }
+    });
   }
 
   // The type M is erased, so a mismatch shows up as a ClassCastException in the invariant.
@@ -203,27 +200,14 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
   public SnapshotSource capture() {
     long captured = index;
     int history = tree.logs().indexOf(log);
-    SnapshotSource source = machine.capture();
-    return new SnapshotSource() {
-      @Override
-      public void writeTo(OutputStream out) throws IOException {
-        new DataOutputStream(out).writeLong(captured);
-        if (tree.allowsBranches()) {
-          new DataOutputStream(out).writeInt(history);
-        }
-        source.writeTo(out);
-      }
-
-      @Override
-      public void writeForComparison(OutputStream out) throws IOException {
-        source.writeForComparison(out);
-      }
-
-      @Override
-      public void close() {
-        source.close();
-      }
-    };
+    SnapshotSource prefix =
+        out -> {
+          new DataOutputStream(out).writeLong(captured);
+          if (tree.allowsBranches()) {
+            new DataOutputStream(out).writeInt(history);
+          }
+        };
+    return new PrefixedSnapshot(prefix, /* comparesPrefix= */ false, machine.capture());
   }
 
   @Override

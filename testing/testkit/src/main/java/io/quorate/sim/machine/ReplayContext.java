@@ -32,41 +32,24 @@ final class ReplayContext implements ApplyContext {
   private @Nullable RandomGenerator random;
   private int cancels;
 
-  private ReplayContext(
-      @Nullable ApplyContext replica,
-      long index,
-      long epoch,
-      long timeNanos,
-      int version,
-      List<Boolean> cancelled) {
+  /** Wraps a replica's context. */
+  ReplayContext(ApplyContext replica) {
     this.replica = replica;
-    this.index = index;
-    this.epoch = epoch;
-    this.timeNanos = timeNanos;
-    this.version = version;
-    this.cancelled = cancelled;
-  }
-
-  /** Creates a context that wraps a replica's context. */
-  static ReplayContext of(ApplyContext replica) {
-    return new ReplayContext(
-        replica,
-        replica.index(),
-        replica.epoch(),
-        replica.timeNanos(),
-        replica.version(),
-        new ArrayList<>());
+    index = replica.index();
+    epoch = replica.epoch();
+    timeNanos = replica.timeNanos();
+    version = replica.version();
+    cancelled = new ArrayList<>();
   }
 
   /** Creates a context for replaying a command. */
-  static ReplayContext forReplay(AppliedCommand applied) {
-    return new ReplayContext(
-        null,
-        applied.index(),
-        applied.epoch(),
-        applied.timeNanos(),
-        applied.version(),
-        applied.cancelled());
+  ReplayContext(AppliedCommand applied) {
+    replica = null;
+    index = applied.index();
+    epoch = applied.epoch();
+    timeNanos = applied.timeNanos();
+    version = applied.version();
+    cancelled = applied.cancelled();
   }
 
   /** Applies a command in this context. */

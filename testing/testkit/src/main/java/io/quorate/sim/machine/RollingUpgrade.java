@@ -115,7 +115,7 @@ final class RollingUpgrade {
   }
 
   /** Waits in short intervals, so that {@link #finishThen} can cut a long wait short. */
-  private void scheduleAfter(long nanos, World.Action action) {
+  private void scheduleAfter(long nanos, Runnable action) {
     if (nanos <= FAST_STEP_NANOS || !whenFinished.isEmpty()) {
       world.after(Math.min(nanos, FAST_STEP_NANOS), action);
     } else {

@@ -10,11 +10,9 @@ import io.quorate.api.error.CommandFailed;
 import io.quorate.api.error.CommandTooLarge;
 import io.quorate.api.error.ReadRefused;
 import io.quorate.api.error.SessionExpired;
-import io.quorate.sim.workload.LoadProfile;
+import io.quorate.sim.workload.SimWorkload;
 import io.quorate.sim.workload.WorkloadClient;
-import io.quorate.sim.workload.WorkloadOptions;
 import io.quorate.sim.world.SimRandom;
-import io.quorate.sim.world.World;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -40,15 +38,13 @@ final class StateMachineClient<C, Q> extends WorkloadClient {
   private long completed;
 
   StateMachineClient(
-      World world,
+      SimWorkload workload,
       int number,
       Supplier<? extends ReplicatedLog> connection,
       ExecutionTree tree,
-      WorkloadOptions options,
-      LoadProfile profile,
       StateMachineTestConfig<?, C, Q> config,
       @Nullable RollingUpgrade rollout) {
-    super(world, number, options, profile);
+    super(workload, number);
 
     this.connection = connection;
     this.replicated = connection.get();
@@ -80,8 +76,9 @@ final class StateMachineClient<C, Q> extends WorkloadClient {
 
   @Override
   protected void call(Session open, boolean probe) {
-    if (!probe && config.queries() != null && random.chance(options.readRate())) {
-      sendQuery(config.queries());
+    Draw<? extends Q> queries = config.queries;
+    if (!probe && queries != null && random.chance(options.readRate())) {
+      sendQuery(queries);
     } else {
       submit(open);
     }
@@ -91,9 +88,7 @@ final class StateMachineClient<C, Q> extends WorkloadClient {
     byte[] newCommand = rollout == null ? null : rollout.newCommand(commandRandom, number);
     return newCommand != null
         ? newCommand
-        : config
-            .encode()
-            .apply(Objects.requireNonNull(config.commands()).draw(commandRandom, number));
+        : config.encode.apply(Objects.requireNonNull(config.commands).draw(commandRandom, number));
   }
 
   /** Submits a command for an additional client, whose success does not prove this one's. */
@@ -128,7 +123,7 @@ final class StateMachineClient<C, Q> extends WorkloadClient {
     }
     AppliedCommand applied = tree.logOf(command, receipt).at(receipt.index());
     String what =
-        "c" + number + " received a receipt for " + config.formatters().command().apply(command);
+        "c" + number + " received a receipt for " + config.formatters.command().apply(command);
     if (applied == null || !Arrays.equals(applied.command(), command)) {
       world.fail(
           what
@@ -145,9 +140,9 @@ final class StateMachineClient<C, Q> extends WorkloadClient {
       world.fail(
           what
               + " with the wrong result: "
-              + config.formatters().result().apply(receipt.result())
+              + config.formatters.result().apply(receipt.result())
               + " instead of "
-              + applied.outcome().format(config.formatters()));
+              + applied.outcome().format(config.formatters));
     }
   }
 
@@ -171,7 +166,7 @@ final class StateMachineClient<C, Q> extends WorkloadClient {
   }
 
   private void sendQuery(Draw<? extends Q> queries) {
-    byte[] query = config.encodeQuery().apply(queries.draw(commandRandom, number));
+    byte[] query = config.encodeQuery.apply(queries.draw(commandRandom, number));
     long floor = log.knownIndex();
     called++;
     track(
@@ -192,7 +187,7 @@ final class StateMachineClient<C, Q> extends WorkloadClient {
                 "c"
                     + number
                     + " got a stale result for "
-                    + config.formatters().query().apply(query)
+                    + config.formatters.query().apply(query)
                     + ": it read index "
                     + question.index()
                     + ", but index "

@@ -3,144 +3,83 @@
 package io.quorate.sim.machine;
 
 import io.quorate.api.statemachine.StateMachine;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration of a state machine test.
+ * The settings of a state machine test. Only a new {@link #copy} is modified.
  *
- * @param factory creates an empty state machine
- * @param clients the number of clients, or 0 for a random number
- * @param commands the command generator
- * @param queries the query generator, or null for no queries
- * @param encode encodes a command
- * @param encodeQuery encodes a query
- * @param formatters the formatters for reports
- * @param invariants the conditions checked after every command on every replica, by name
- * @param receivers the simulated receiver for each effect type, which may return null
- * @param audit whether to examine every run instead of only failed ones
- * @param upgrade the new code to deploy during each run, or null for none
  * @hidden
  */
-public record StateMachineTestConfig<M extends StateMachine, C, Q>(
-    Supplier<? extends M> factory,
-    int clients,
-    @Nullable Draw<? extends C> commands,
-    @Nullable Draw<? extends Q> queries,
-    Function<C, byte[]> encode,
-    Function<Q, byte[]> encodeQuery,
-    ValueFormatters formatters,
-    Map<String, Predicate<? super M>> invariants,
-    SortedMap<String, Function<byte[], byte @Nullable []>> receivers,
-    boolean audit,
-    @Nullable UpgradeSpec upgrade) {
+public final class StateMachineTestConfig<M extends StateMachine, C, Q> implements Cloneable {
+  public final Supplier<? extends M> factory;
+  final Function<C, byte[]> encode;
+  final Function<Q, byte[]> encodeQuery;
+  public ValueFormatters formatters;
 
-  /** Creates a configuration with no commands, queries, invariants or receivers. */
+  /** The number of clients, or 0 for a random number. */
+  public int clients;
+
+  public @Nullable Draw<? extends C> commands;
+  public @Nullable Draw<? extends Q> queries;
+
+  /** The conditions that are checked after every command on every replica, by name. */
+  public Map<String, Predicate<? super M>> invariants = Map.of();
+
+  /** The simulated receiver of each effect type. */
+  public Map<String, Function<byte[], byte @Nullable []>> receivers = Map.of();
+
+  /** Whether to examine every run instead of only the failed ones. */
+  public boolean audit;
+
+  public int jvms = 4;
+
+  /** The new code to deploy during each run, or null for none. */
+  public @Nullable UpgradeSpec upgrade;
+
+  public long firstSeed;
+  public long lastSeed;
+  public Consumer<String> onSkipped = check -> System.err.println("quorate: skipped " + check);
+
+  /** Creates settings without commands, queries, invariants or receivers. */
   public StateMachineTestConfig(
       Supplier<? extends M> factory,
       Function<C, byte[]> encode,
       Function<Q, byte[]> encodeQuery,
       ValueFormatters formatters) {
-    this(
-        factory,
-        0,
-        null,
-        null,
-        encode,
-        encodeQuery,
-        formatters,
-        Map.of(),
-        new TreeMap<>(),
-        false,
-        null);
+    this.factory = factory;
+    this.encode = encode;
+    this.encodeQuery = encodeQuery;
+    this.formatters = formatters;
   }
 
-  /** Returns a copy with the given client count and generators. */
-  public StateMachineTestConfig<M, C, Q> with(
-      int number, @Nullable Draw<? extends C> newCommands, @Nullable Draw<? extends Q> newQueries) {
-    return new StateMachineTestConfig<>(
-        factory,
-        number,
-        newCommands,
-        newQueries,
-        encode,
-        encodeQuery,
-        formatters,
-        invariants,
-        receivers,
-        audit,
-        upgrade);
+  /** Returns a copy whose maps can be modified too. */
+  @SuppressWarnings("unchecked") // A clone has the type of its original.
+  public StateMachineTestConfig<M, C, Q> copy() {
+    try {
+      var copy = (StateMachineTestConfig<M, C, Q>) clone();
+      copy.invariants = new LinkedHashMap<>(invariants);
+      copy.receivers = new TreeMap<>(receivers);
+      return copy;
+    } catch (CloneNotSupportedException e) {
+      throw new AssertionError(e);
+    }
   }
 
-  /** Returns a copy with the given invariants. */
-  public StateMachineTestConfig<M, C, Q> withInvariants(Map<String, Predicate<? super M>> other) {
-    return with(formatters, other, receivers, audit);
+  /** Deploys new code during each run. */
+  public void upgradeTo(Supplier<? extends StateMachine> newCode, @Nullable Draw<?> newCommands) {
+    upgrade = new UpgradeSpec(factory, newCode, newCommands);
+    formatters = upgrade.extend(formatters);
   }
 
-  /** Returns a copy with the given effect receivers. */
-  public StateMachineTestConfig<M, C, Q> withReceivers(
-      SortedMap<String, Function<byte[], byte @Nullable []>> other) {
-    return with(formatters, invariants, other, audit);
-  }
-
-  /** Returns a copy with the given command formatter. */
-  public StateMachineTestConfig<M, C, Q> withCommandFormatter(Function<byte[], String> command) {
-    return with(
-        new ValueFormatters(command, formatters.result(), formatters.query()),
-        invariants,
-        receivers,
-        audit);
-  }
-
-  /** Returns a copy that checks every run for nondeterminism, not only failed runs. */
-  public StateMachineTestConfig<M, C, Q> audited() {
-    return with(formatters, invariants, receivers, true);
-  }
-
-  /** Returns a copy that deploys new code during each run. */
-  public StateMachineTestConfig<M, C, Q> withUpgrade(UpgradeSpec next) {
-    return new StateMachineTestConfig<>(
-        factory,
-        clients,
-        commands,
-        queries,
-        encode,
-        encodeQuery,
-        next.extend(formatters),
-        invariants,
-        receivers,
-        audit,
-        next);
-  }
-
-  /**
-   * Returns the factory for the newest version of the state machine, which can apply the whole log.
-   */
+  /** Returns the factory of the newest code, which can apply the whole log. */
   Supplier<? extends StateMachine> latest() {
     return upgrade == null ? factory : upgrade.newCode();
-  }
-
-  private StateMachineTestConfig<M, C, Q> with(
-      ValueFormatters newFormatters,
-      Map<String, Predicate<? super M>> newInvariants,
-      SortedMap<String, Function<byte[], byte @Nullable []>> newReceivers,
-      boolean newAudit) {
-    return new StateMachineTestConfig<>(
-        factory,
-        clients,
-        commands,
-        queries,
-        encode,
-        encodeQuery,
-        newFormatters,
-        newInvariants,
-        newReceivers,
-        newAudit,
-        upgrade);
   }
 }

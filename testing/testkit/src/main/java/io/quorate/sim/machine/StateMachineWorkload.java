@@ -33,18 +33,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @hidden
  */
-public final class StateMachineWorkload<M extends StateMachine, C, Q> implements SimWorkload {
+public final class StateMachineWorkload<M extends StateMachine, C, Q> extends SimWorkload {
   private static final int REPORTED_COMMANDS_MAX = 12;
 
-  private final World world;
-  private final WorkloadOptions options;
   private final StateMachineTestConfig<M, C, Q> config;
   private final ExecutionTree tree;
   private final Map<NodeId, RecordingStateMachine<M>> machines = new HashMap<>();
   private final List<StateMachineClient<C, Q>> clients = new ArrayList<>();
   private final @Nullable RollingUpgrade rollout;
-  private final LoadProfile profile = new LoadProfile();
-  private @Nullable SimCluster cluster;
+  private SimWorkload host = this;
   private @Nullable WatchClient watcher;
   private @Nullable StateMachineDefect defect;
 
@@ -61,12 +58,11 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
       WorkloadOptions options,
       StateMachineTestConfig<M, C, Q> config,
       long timeNanos) {
-    this.world = world;
-    this.options = options;
+    super(world, options, new LoadProfile());
     this.config = config;
-    var log = new ExecutionLog(world, config.formatters());
+    var log = new ExecutionLog(world, config.formatters);
     this.tree = new ExecutionTree(log);
-    UpgradeSpec upgrade = config.upgrade();
+    UpgradeSpec upgrade = config.upgrade;
     this.rollout = upgrade == null ? null : new RollingUpgrade(world, upgrade, log, timeNanos);
   }
 
@@ -79,40 +75,26 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
     return machine;
   }
 
-  @Override
-  public void connect(SimCluster to) {
-    connect(to, this);
+  /** Takes the clients from another workload. Call this before {@link #connect}. */
+  public void runBeside(SimWorkload other) {
+    host = other;
   }
 
-  /** Connects to a cluster, with clients that the given workload provides. */
-  public void connect(SimCluster to, SimWorkload host) {
-    cluster = to;
+  @Override
+  protected void addClients(SimCluster to) {
     if (to.isOperated()) {
       tree.allowBranches();
     }
-    if (!config.receivers().isEmpty()) {
-      to.useReceiver(new Receiver(world, config.receivers()));
+    if (!config.receivers.isEmpty()) {
+      to.useReceiver(new Receiver(world, config.receivers));
     }
     for (int i = 1; i <= options.clients(); i++) {
-      clients.add(
-          new StateMachineClient<>(
-              world,
-              i,
-              host.addClient(to, "c" + i, options.client()),
-              tree,
-              options,
-              profile,
-              config,
-              rollout));
+      var connection = host.addClient("c" + i, options.client());
+      clients.add(add(new StateMachineClient<>(this, i, connection, tree, config, rollout)));
     }
     if (rollout != null) {
       rollout.start(to);
     }
-  }
-
-  @Override
-  public LoadProfile profile() {
-    return profile;
   }
 
   @Override
@@ -124,19 +106,10 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
 
   @Override
   public void addWatch() {
-    LogClient client = Objects.requireNonNull(cluster).clientOfMembers("watcher", options.client());
+    LogClient client = cluster().clientOfMembers("watcher", options.client());
     // Large events may exceed the retention's size limit, so any of them may be reported as gone.
-    watcher =
-        new WatchClient(
-            world, client, tree.latest().events(), EventRetentionConfig.DEFAULT.inMemoryOnly());
-  }
-
-  @Override
-  public void start() {
-    clients.forEach(StateMachineClient::start);
-    if (watcher != null) {
-      watcher.start();
-    }
+    var retention = EventRetentionConfig.DEFAULT.inMemoryOnly();
+    watcher = add(new WatchClient(world, client, tree.latest().events(), retention));
   }
 
   @Override
@@ -149,7 +122,7 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
 
   @Override
   public void startLivenessCheck() {
-    afterRollout(() -> clients.forEach(StateMachineClient::startLivenessCheck));
+    afterRollout(super::startLivenessCheck);
   }
 
   /**
@@ -162,26 +135,6 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
     } else {
       rollout.finishThen(action);
     }
-  }
-
-  @Override
-  public boolean hasRecovered() {
-    return clients.stream().allMatch(StateMachineClient::hasRecovered);
-  }
-
-  @Override
-  public int inFlight() {
-    return clients.stream().mapToInt(StateMachineClient::inFlight).sum();
-  }
-
-  @Override
-  public @Nullable String describePendingWork() {
-    return watcher == null ? null : watcher.describePendingEvent();
-  }
-
-  @Override
-  public @Nullable String describeOverdueTimer(long timeNanos) {
-    return null;
   }
 
   @Override
@@ -199,7 +152,7 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
   }
 
   @Override
-  public void checkAll() {
+  public void finish() {
     String rejection = tree.logs().getFirst().rejection();
     if (rejection != null && tree.logs().stream().noneMatch(ExecutionLog::hasCommands)) {
       world.fail(
@@ -223,7 +176,7 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
       String wrong = DivergenceAnalyzer.compare(config.latest(), log);
       if (wrong != null) {
         world.fail(wrong);
-      } else if (config.audit()) {
+      } else if (config.audit) {
         defect = DivergenceAnalyzer.analyze(config.latest(), log);
       }
     }
@@ -238,7 +191,7 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
    */
   private @Nullable StateMachineDefect checkDeployment(ExecutionLog log) {
     StateMachineDefect found = LocaleAndTimeZoneChecker.checkTimeZone(config.latest(), log);
-    if (found == null && config.audit()) {
+    if (found == null && config.audit) {
       found = LocaleAndTimeZoneChecker.checkLocale(config.latest(), log);
     }
     return found == null && rollout != null ? rollout.check() : found;
@@ -276,10 +229,10 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
   /** Returns the checks that this run skipped, each with its reason. */
   public Set<String> skippedChecks() {
     Set<String> skipped = new LinkedHashSet<>(tree.latest().skippedChecks());
-    if (!config.audit()) {
+    if (!config.audit) {
       skipped.add("the checks of snapshots, the locale and other JVMs: call audit()");
     }
-    if (config.queries() == null) {
+    if (config.queries == null) {
       skipped.add("the checks of queries: call queries()");
     }
     return skipped;
@@ -289,14 +242,8 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
   public List<String> recentCommands() {
     ExecutionLog log = reportedLog();
     return log.lastCommands(REPORTED_COMMANDS_MAX).stream()
-        .map(
-            applied -> log.format(applied) + " -> " + applied.outcome().format(config.formatters()))
+        .map(applied -> log.format(applied) + " -> " + applied.outcome().format(config.formatters))
         .toList();
-  }
-
-  @Override
-  public boolean undecided() {
-    return false;
   }
 
   @Override

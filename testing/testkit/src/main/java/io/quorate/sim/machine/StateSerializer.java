@@ -8,7 +8,6 @@ import io.quorate.core.apply.InMemorySnapshots;
 import io.quorate.core.apply.SnapshotCalls;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -24,19 +23,9 @@ final class StateSerializer {
   /** Captures the current state, to be passed to {@link #toBytes} later. */
   static SnapshotSource capture(StateMachine machine) {
     int version = machine.snapshotVersion();
-    SnapshotSource source = new SnapshotCalls(machine).capture();
-    return new SnapshotSource() {
-      @Override
-      public void writeTo(OutputStream out) throws IOException {
-        new DataOutputStream(out).writeInt(version);
-        source.writeTo(out);
-      }
-
-      @Override
-      public void close() {
-        source.close();
-      }
-    };
+    SnapshotSource prefix = out -> new DataOutputStream(out).writeInt(version);
+    return new PrefixedSnapshot(
+        prefix, /* comparesPrefix= */ true, new SnapshotCalls(machine).capture());
   }
 
   /** Serializes and closes a captured state. */

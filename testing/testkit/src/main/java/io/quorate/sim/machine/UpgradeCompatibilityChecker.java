@@ -5,9 +5,7 @@ package io.quorate.sim.machine;
 import io.quorate.api.statemachine.StateMachine;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,8 +53,6 @@ final class UpgradeCompatibilityChecker {
   }
 
   private @Nullable StateMachineDefect replay(List<byte[]> newCommands) {
-    Map<Long, List<RecordedQuery>> queries =
-        log.queries().stream().collect(Collectors.groupingBy(RecordedQuery::index));
     List<AppliedCommand> commands =
         log.commands().stream().filter(each -> each.version() <= upgrade.oldVersion()).toList();
     for (int i = 0; i < commands.size(); i++) {
@@ -67,7 +63,7 @@ final class UpgradeCompatibilityChecker {
         finding = exchangeSnapshots(log.format(applied));
       }
       if (finding == null) {
-        finding = compareQueries(queries.getOrDefault(applied.index(), List.of()));
+        finding = compareQueries(log.queriesAfter(applied));
       }
       if (finding != null) {
         return finding;

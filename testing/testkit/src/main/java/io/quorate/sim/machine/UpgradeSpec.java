@@ -25,7 +25,7 @@ public final class UpgradeSpec {
    *
    * @param newCommands generates bytes or typed commands of the new code; null if there are none
    */
-  public UpgradeSpec(
+  UpgradeSpec(
       Supplier<? extends StateMachine> oldCode,
       Supplier<? extends StateMachine> newCode,
       @Nullable Draw<?> newCommands) {
@@ -118,10 +118,8 @@ public final class UpgradeSpec {
     }
     ValueFormatters next =
         ValueFormatters.typed(typed.commands(), typed.results(), typed.queries());
-    return new ValueFormatters(
-        bytes -> (decodeFailure(oldSample, bytes) == null ? old : next).command().apply(bytes),
-        old.result(),
-        old.query());
+    return old.withCommand(
+        bytes -> (decodeFailure(oldSample, bytes) == null ? old : next).command().apply(bytes));
   }
 
   /** Returns why a state machine cannot decode a command, or null if it can. */

@@ -34,6 +34,11 @@ public record ValueFormatters(
         decodingFormatter(commands), decodingFormatter(results), decodingFormatter(queries));
   }
 
+  /** Returns a copy that formats commands in another way. */
+  public ValueFormatters withCommand(Function<byte[], String> other) {
+    return new ValueFormatters(other, result, query);
+  }
+
   private static Function<byte[], String> decodingFormatter(Codec<?> codec) {
     return bytes -> {
       try {

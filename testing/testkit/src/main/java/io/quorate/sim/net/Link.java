@@ -32,7 +32,7 @@ public final class Link {
 
   private final World world;
   private final SimRandom random;
-  private final ArrayDeque<World.Action> held = new ArrayDeque<>();
+  private final ArrayDeque<Runnable> held = new ArrayDeque<>();
   private final TreeMap<String, Integer> droppedKinds = new TreeMap<>();
   private final List<MessageFault> messageFaults = new ArrayList<>();
   private LinkProfile profile;
@@ -149,7 +149,7 @@ public final class Link {
     return profile.duplicateRate() > 0 && random.chance(profile.duplicateRate());
   }
 
-  void send(long sizeBytes, World.Action arrival) {
+  void send(long sizeBytes, Runnable arrival) {
     long at = world.now() + sampleDelayNanos(sizeBytes);
     if (profile.ordered()) {
       at = Math.max(at, lastArrivalNanos + 1);
@@ -164,13 +164,8 @@ public final class Link {
         });
   }
 
-  /** Sends a message that may be delivered before messages that were sent earlier. */
-  void sendWithPriority(long sizeBytes, World.Action arrival) {
-    world.at(world.now() + sampleDelayNanos(sizeBytes), () -> deliverOrHold(arrival));
-  }
-
-  /** Sends a message with an extra delay, without delaying the messages that follow it. */
-  void sendDelayed(long sizeBytes, long delayNanos, World.Action arrival) {
+  /** Sends a message out of order: it neither waits for earlier ones nor delays later ones. */
+  void sendUnordered(long sizeBytes, long delayNanos, Runnable arrival) {
     world.at(world.now() + sampleDelayNanos(sizeBytes) + delayNanos, () -> deliverOrHold(arrival));
   }
 
@@ -182,12 +177,11 @@ public final class Link {
     return bytesInFlight > CONGESTION_BYTES;
   }
 
-  void sendDuplicate(long sizeBytes, World.Action arrival) {
-    long late = random.chance(0.2) ? random.exponential(500_000_000) : 0;
-    world.at(world.now() + sampleDelayNanos(sizeBytes) + late, () -> deliverOrHold(arrival));
+  void sendDuplicate(long sizeBytes, Runnable arrival) {
+    sendUnordered(sizeBytes, random.chance(0.2) ? random.exponential(500_000_000) : 0, arrival);
   }
 
-  private void deliverOrHold(World.Action arrival) {
+  private void deliverOrHold(Runnable arrival) {
     if (clogs > 0) {
       held.add(arrival);
     } else {
@@ -197,7 +191,7 @@ public final class Link {
 
   private void release() {
     while (clogs == 0 && !held.isEmpty()) {
-      World.Action arrival = held.removeFirst();
+      Runnable arrival = held.removeFirst();
       world.after(random.below(100_000), arrival);
     }
   }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The connections of one {@link SimTransport} to its peers. */
@@ -55,11 +56,6 @@ public final class PeerConnections {
     this.self = self;
     createdAtNanos = world.now();
     routes = () -> self;
-  }
-
-  /** Returns the connections of a transport. */
-  public static PeerConnections of(SimTransport transport) {
-    return transport.connections();
   }
 
   /** Sets how peers are found. By default, each machine has the name of its replica. */
@@ -119,7 +115,8 @@ public final class PeerConnections {
     return listener != null && !isClosed();
   }
 
-  void requireAgreement(String required) {
+  /** Sets the backend and generation that a peer must share in order to connect. */
+  public void requireAgreement(String required) {
     agreement = required;
   }
 
@@ -163,7 +160,7 @@ public final class PeerConnections {
   }
 
   /** Dials a peer unless it is connected, and reaches {@code other}. Returns true if connected. */
-  boolean connect(NodeId peer, PeerConnections other) {
+  public boolean connect(NodeId peer, PeerConnections other) {
     if (holderOf(peer) != null) {
       return true;
     }
@@ -222,7 +219,7 @@ public final class PeerConnections {
       lastProblems.remove(expected);
       if (routes.isExclusive()) {
         world.trace(
-            TraceKind.LIFE, machine().value(), null, new Connected(machine(), other.machine()), 0);
+            TraceKind.LIFE, machine().value(), new Connected(machine(), other.machine()), 0);
       }
       return true;
     }
@@ -255,7 +252,7 @@ public final class PeerConnections {
   }
 
   /** Reports the connections that have ended. */
-  void expire() {
+  public void expire() {
     for (PeerConnections peer : List.copyOf(latest.values())) {
       if (hasEnded(peer)) {
         breakConnection(peer.self);
@@ -275,7 +272,8 @@ public final class PeerConnections {
         || network.isCut(peer.machine().value(), machine().value());
   }
 
-  void breakConnection(NodeId peer) {
+  /** Reports a broken connection to a peer, which may still be running. */
+  public void breakConnection(NodeId peer) {
     monitored.remove(peer);
     if (routes.isExclusive()) {
       admitted.remove(latest.remove(peer));
@@ -288,7 +286,7 @@ public final class PeerConnections {
   }
 
   /** Lets process heartbeats cover the connection to a peer, which is opened if necessary. */
-  void monitor(NodeId peer, PeerConnections other) {
+  public void monitor(NodeId peer, PeerConnections other) {
     if (!isOpen() || monitored.containsKey(peer) || other.isClosed() || !isMember(peer)) {
       return;
     }
@@ -306,5 +304,19 @@ public final class PeerConnections {
   /** Returns the other end of the monitored connection to a peer, or null. */
   @Nullable PeerConnections monitored(NodeId peer) {
     return monitored.get(peer);
+  }
+
+  /** Returns true if the monitored connection to a peer ends at a replica that has stopped. */
+  public boolean hasStopped(NodeId peer) {
+    PeerConnections other = monitored.get(peer);
+    return other != null && other.isClosed();
+  }
+
+  /** Passes a report about the process on a machine to the replica, if they are connected. */
+  public void report(NodeId machine, BiConsumer<Listener, NodeId> report) {
+    NodeId peer = peerOn(machine);
+    if (peer != null && isOpen() && monitored.containsKey(peer)) {
+      report.accept(listener(), peer);
+    }
   }
 }

@@ -69,7 +69,6 @@ public final class SimNetwork {
 
   private @Nullable Interceptor interceptor;
   private long sent;
-  private long delivered;
   private long lost;
 
   /**
@@ -138,11 +137,6 @@ public final class SimNetwork {
     return sent;
   }
 
-  /** Returns the number of messages that reached a replica, including duplicates. */
-  public long delivered() {
-    return delivered;
-  }
-
   /** Returns the number of dropped messages. */
   public long lost() {
     return lost;
@@ -183,7 +177,7 @@ public final class SimNetwork {
       if (passes && lateNanos > 0) {
         Frame singleMessage = selectMessages(frame, List.of(i));
         long sizeBytes = frame.messages().get(i).sizeBytes();
-        link.sendDelayed(sizeBytes, lateNanos, () -> arrive(from, to, singleMessage));
+        link.sendUnordered(sizeBytes, lateNanos, () -> arrive(from, to, singleMessage));
       } else if (passes) {
         deliveredIndexes.add(i);
       } else {
@@ -199,7 +193,7 @@ public final class SimNetwork {
             : selectMessages(frame, deliveredIndexes);
     long sizeBytes = arriving.messages().stream().mapToLong(WireMessage::sizeBytes).sum();
     if (ahead) {
-      link.sendWithPriority(sizeBytes, () -> arrive(from, to, arriving));
+      link.sendUnordered(sizeBytes, 0, () -> arrive(from, to, arriving));
     } else {
       link.send(sizeBytes, () -> arrive(from, to, arriving));
     }
@@ -229,7 +223,7 @@ public final class SimNetwork {
    *
    * @return false if it was dropped
    */
-  public boolean carry(String from, String to, long sizeBytes, World.Action arrival) {
+  public boolean carry(String from, String to, long sizeBytes, Runnable arrival) {
     Link link = link(from, to);
     if (link.deliveredCount(1) == 0) {
       return false;
@@ -248,7 +242,7 @@ public final class SimNetwork {
   public void deliver(NodeId from, NodeId to, Frame frame) {
     Inbound inbound = inbounds.get(to);
     if (inbound != null) {
-      delivered += frame.messages().size();
+
       inbound.arrive(from, frame);
     }
   }

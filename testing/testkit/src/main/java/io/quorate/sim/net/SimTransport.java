@@ -21,7 +21,6 @@ import io.quorate.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,7 +61,8 @@ public final class SimTransport implements Transport {
     connections = new PeerConnections(world, network, self);
   }
 
-  PeerConnections connections() {
+  /** Returns the connections to the peers. */
+  public PeerConnections connections() {
     return connections;
   }
 
@@ -72,14 +72,6 @@ public final class SimTransport implements Transport {
    */
   public void knowsOnly(List<NodeId> members) {
     knownPeers = Set.copyOf(members);
-  }
-
-  /**
-   * Sets the string that identifies this replica's backend and generation. Connections from peers
-   * with a different string are rejected.
-   */
-  public void requireAgreement(String required) {
-    connections.requireAgreement(required);
   }
 
   /** Returns true if at least one of the two replicas knows the other's address. */
@@ -204,25 +196,6 @@ public final class SimTransport implements Transport {
     }
   }
 
-  /**
-   * Performs the handshake without waiting for a first message.
-   *
-   * @return true if the replicas are now connected
-   */
-  public boolean connect(NodeId peer, @Nullable SimTransport other) {
-    return other != null && connections.connect(peer, other.connections);
-  }
-
-  /** Reports the connections to stopped peers as broken once their keep-alive has expired. */
-  public void expireConnections() {
-    connections.expire();
-  }
-
-  /** Reports a broken connection to a peer, which may still be running. */
-  public void breakConnection(NodeId peer) {
-    connections.breakConnection(peer);
-  }
-
   @Override
   public void close() {
     connections.close();
@@ -231,24 +204,6 @@ public final class SimTransport implements Transport {
   /** Makes this transport use the heartbeats of a process. Without one, its group never sleeps. */
   public void runIn(SimProcess host) {
     process = host;
-  }
-
-  /** Returns true if the monitored connection to a peer ends at a replica that has stopped. */
-  public boolean hasStopped(NodeId peer) {
-    PeerConnections other = connections.monitored(peer);
-    return other != null && other.isClosed();
-  }
-
-  /** Opens a monitored connection, unless there is one. */
-  public void monitor(NodeId peer, SimTransport other) {
-    connections.monitor(peer, other.connections);
-  }
-
-  /** Passes a report about a peer's process to the replica, if the two are connected. */
-  public void report(NodeId peer, Consumer<Listener> report) {
-    if (connections.isOpen() && connections.monitored(peer) != null) {
-      report.accept(connections.listener());
-    }
   }
 
   @Override

@@ -2,7 +2,6 @@
 
 package io.quorate.sim.objectstore;
 
-import io.quorate.core.protocol.ObjectResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -68,23 +67,6 @@ public final class Hold {
   public void releaseSilently() {
     close();
     takeAll().forEach(bucket::execute);
-  }
-
-  /** Executes all held requests, but responds with 500. */
-  public void releaseWithError() {
-    close();
-    for (SimRequest request : takeAll()) {
-      bucket.execute(request);
-      bucket.respond(request, new ObjectResult.Unclear("500, executed"));
-    }
-  }
-
-  /** Discards all held requests and responds with 500. */
-  public void fail() {
-    close();
-    for (SimRequest request : takeAll()) {
-      bucket.respond(request, new ObjectResult.Unclear("500, not executed"));
-    }
   }
 
   /** Discards all held requests without responding. */

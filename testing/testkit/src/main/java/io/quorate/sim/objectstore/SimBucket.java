@@ -65,13 +65,12 @@ public final class SimBucket {
 
   /** Opens a client for a newly started replica. */
   public SimObjectStore open(NodeId node, int runNumber, CrashSwitch crashSwitch) {
-    return open(node, runNumber, crashSwitch, random.child(node + "/" + runNumber));
+    return open(node, crashSwitch, random.child(node + "/" + runNumber));
   }
 
   /** Opens a client that draws its latencies and faults from the given random stream. */
-  public SimObjectStore open(
-      NodeId node, int runNumber, CrashSwitch crashSwitch, SimRandom stream) {
-    return new SimObjectStore(world, this, node, crashSwitch, runNumber, stream);
+  public SimObjectStore open(NodeId node, CrashSwitch crashSwitch, SimRandom stream) {
+    return new SimObjectStore(world, this, node, crashSwitch, stream);
   }
 
   /** Returns the options that the bucket was created with. */
@@ -92,11 +91,6 @@ public final class SimBucket {
   /** Returns an unmodifiable view of all objects by key. */
   public SortedMap<String, byte[]> objects() {
     return Collections.unmodifiableSortedMap(objects);
-  }
-
-  /** Returns true if a write to this key was sent, and has been neither executed nor abandoned. */
-  public boolean writeUnderWay(String key) {
-    return writesInFlight.containsKey(key);
   }
 
   /** Returns the number of requests sent so far. */
@@ -150,14 +144,12 @@ public final class SimBucket {
 
   // Request processing.
 
-  SimRequest begin(
-      NodeId node, int runNumber, ObjectRequest request, ObjectStore.Listener listener) {
-    SimRequest sent = new SimRequest(++requests, node, runNumber, request, listener);
+  SimRequest begin(NodeId node, ObjectRequest request, ObjectStore.Listener listener) {
+    SimRequest sent = new SimRequest(++requests, node, request, listener);
     if (sent.mutates()) {
       writesInFlight.merge(sent.key(), 1, Integer::sum);
     }
-    world.trace(
-        TraceKind.STORE, node.value(), null, new RequestDescription(sent, "", null), sent.id());
+    world.trace(TraceKind.STORE, node.value(), new RequestDescription(sent, "", null), sent.id());
     runCheck(() -> invariants.forEach(invariant -> invariant.onSent(sent)));
     return sent;
   }
@@ -243,7 +235,7 @@ public final class SimBucket {
           before == null ? store(key, create.bytes()) : new ObjectResult.PreconditionFailed();
       case ObjectRequest.Replace replace -> {
         if (before == null) {
-          yield absent();
+          yield new ObjectResult.Absent();
         }
         yield (etag(before) + etagSuffix).equals(replace.etag())
             ? store(key, replace.bytes())
@@ -261,21 +253,15 @@ public final class SimBucket {
   private ObjectResult read(ObjectRequest.Get get, byte @Nullable [] stored) {
     if (stored != null && faults.denies(get.key())) {
       world.coverage().hit("store.denied");
-      return absent();
+      return new ObjectResult.Absent();
     }
     if (stored == null) {
-      return absent();
+      return new ObjectResult.Absent();
     }
     String etag = etag(stored) + etagSuffix;
     return etag.equals(get.unlessEtag())
         ? new ObjectResult.Unchanged()
         : new ObjectResult.Found(stored.clone(), etag);
-  }
-
-  private ObjectResult absent() {
-    return options.hidesAbsence()
-        ? new ObjectResult.Refused("403: access denied (the key may not exist)")
-        : new ObjectResult.Absent();
   }
 
   private ObjectResult store(String key, byte[] bytes) {

@@ -28,7 +28,6 @@ public final class SimObjectStore implements ObjectStore {
   private final SimBucket bucket;
   private final NodeId node;
   private final CrashSwitch crashSwitch;
-  private final int runNumber;
   private final SimRandom random;
   private final ObjectCounters counters = new ObjectCounters();
   private final List<SimRequest> waiting = new ArrayList<>();
@@ -37,17 +36,13 @@ public final class SimObjectStore implements ObjectStore {
   private boolean hasResponded;
 
   SimObjectStore(
-      World world,
-      SimBucket bucket,
-      NodeId node,
-      CrashSwitch crashSwitch,
-      int runNumber,
-      SimRandom random) {
+      World world, SimBucket bucket, NodeId node, CrashSwitch crashSwitch, SimRandom random) {
+
     this.world = world;
     this.bucket = bucket;
     this.node = node;
     this.crashSwitch = crashSwitch;
-    this.runNumber = runNumber;
+
     this.random = random;
   }
 
@@ -58,8 +53,7 @@ public final class SimObjectStore implements ObjectStore {
       listener.onDone(new ObjectResult.Unclear("the store is closed"));
       return;
     }
-    SimRequest sent =
-        bucket.begin(node, runNumber, request, result -> complete(request, listener, result));
+    SimRequest sent = bucket.begin(node, request, result -> complete(request, listener, result));
     waiting.removeIf(SimRequest::answered);
     waiting.add(sent);
     world.after(

@@ -15,7 +15,6 @@ public final class SimRequest {
 
   private final long id;
   private final NodeId node;
-  private final int runNumber;
   private final ObjectRequest request;
   private final ObjectStore.Listener listener;
   private final int fingerprint;
@@ -23,11 +22,10 @@ public final class SimRequest {
   private boolean responseDropped;
   private boolean answered;
 
-  SimRequest(
-      long id, NodeId node, int runNumber, ObjectRequest request, ObjectStore.Listener listener) {
+  SimRequest(long id, NodeId node, ObjectRequest request, ObjectStore.Listener listener) {
     this.id = id;
     this.node = node;
-    this.runNumber = runNumber;
+
     this.request = request;
     this.listener = listener;
     this.fingerprint = Arrays.hashCode(bytes());
@@ -41,11 +39,6 @@ public final class SimRequest {
   /** Returns the sender. */
   public NodeId node() {
     return node;
-  }
-
-  /** Returns the number of the sender's run, which starts at 1 and increases with each restart. */
-  public int incarnation() {
-    return runNumber;
   }
 
   /** Returns the underlying request. */

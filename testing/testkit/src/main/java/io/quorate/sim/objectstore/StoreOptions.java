@@ -11,7 +11,6 @@ package io.quorate.sim.objectstore;
  * @param tailMeanNanos mean additional latency of a spike
  * @param conflictRate fraction of writes that return 409 if another write to the key is in flight
  * @param listPageMax maximum number of keys in a list response
- * @param hidesAbsence whether a missing key returns 403, as it does without list permission
  */
 public record StoreOptions(
     long leastNanos,
@@ -19,20 +18,11 @@ public record StoreOptions(
     double tailRate,
     long tailMeanNanos,
     double conflictRate,
-    int listPageMax,
-    boolean hidesAbsence) {
+    int listPageMax) {
 
   /** A healthy store with a latency of 6 to 20 ms per request. */
-  public static final StoreOptions CALM =
-      new StoreOptions(6_000_000, 2_000_000, 0, 0, 0, 1_000, false);
+  public static final StoreOptions CALM = new StoreOptions(6_000_000, 2_000_000, 0, 0, 0, 1_000);
 
   /** A healthy store in a remote region. */
-  public static final StoreOptions DISTANT =
-      new StoreOptions(20_000_000, 200_000, 0, 0, 0, 1_000, false);
-
-  /** Returns a copy that simulates a caller without list permission. */
-  public StoreOptions hidingAbsence() {
-    return new StoreOptions(
-        leastNanos, meanNanos, tailRate, tailMeanNanos, conflictRate, listPageMax, true);
-  }
+  public static final StoreOptions DISTANT = new StoreOptions(20_000_000, 200_000, 0, 0, 0, 1_000);
 }

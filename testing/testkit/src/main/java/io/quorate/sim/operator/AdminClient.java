@@ -30,7 +30,6 @@ import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.sim.cluster.BackendSwitchStep;
 import io.quorate.sim.cluster.SimMachines;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.cluster.SimProvisioner;
 import io.quorate.sim.world.SimRandom;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -110,7 +109,7 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
       fleet.world().coverage().hit("operator.adds a bucket to a file");
       member.trace("gets the settings of all buckets");
       fleet.stop(member);
-      SimProvisioner.nameAllStores(member);
+      member.config().nameAllStores(true);
       fleet.start(member);
     }
   }
@@ -219,7 +218,7 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
       inventory.learners.add(machine.id());
     }
     fleet.start(machine);
-    if (!fleet.backends().usesObjectStore(inventory.backend)) {
+    if (!inventory.usesObjectStore()) {
       new NewDirectories(fleet, inventory).watch(machine);
       changeMembers(new MemberChange.Add(machine.id(), address(machine), learner));
     }
@@ -230,7 +229,7 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
     boolean needed = inventory.voters().size() == 2 && inventory.voters().contains(member);
     inventory.members.remove(member.id());
     inventory.learners.remove(member.id());
-    if (!fleet.backends().usesObjectStore(inventory.backend)) {
+    if (!inventory.usesObjectStore()) {
       inventory.leavingVoter = needed ? member : null;
       changeMembers(new MemberChange.Remove(member.id()));
       inventory.leavingVoter = null;
@@ -241,7 +240,7 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
 
   /** Runs {@code admin move}. With an object store, the replica registers its address itself. */
   void announceAddress(SimNode member) {
-    if (!fleet.backends().usesObjectStore(inventory.backend)) {
+    if (!inventory.usesObjectStore()) {
       changeMembers(new MemberChange.Move(member.id(), address(member)));
     }
   }
@@ -338,7 +337,7 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
     if (fleet.backends().usesObjectStore(status.backend())) {
       inventory.onSwitchFromS3(checked, seal.generation());
     }
-    leaders().forEach(each -> fleet.provisioner().onSwitchStep(each, BackendSwitchStep.REQUESTED));
+    leaders().forEach(each -> fleet.provisioner().onStep(each, BackendSwitchStep.REQUESTED));
     long stopNanos = fleet.world().now() + 10 * ESCALATE_NANOS;
     await(
         "the switch to " + target.name(),
@@ -374,10 +373,7 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
   }
 
   static void send(SimNode machine, AdminCommand command) {
-    machine.ask(gateway -> {
-      gateway.admin(command, new ResultSink(result -> {}), 0);
-      gateway.flush();
-    });
+    machine.send(gateway -> gateway.admin(command, new ResultSink(_ -> {}), 0));
   }
 
   private static boolean isAnnounced(MemberChange change, Configuration members) {

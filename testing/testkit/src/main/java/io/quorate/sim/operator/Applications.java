@@ -12,7 +12,7 @@ import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.sim.cluster.SimClients;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.cluster.SimProvisioner;
+import io.quorate.sim.world.Participant;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.util.HashMap;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Remote clients restart only if a restore discards their history, or in the end if they cannot
  * find the group.
  */
-final class Applications {
+final class Applications implements Participant {
   private static final long POLL_NANOS = 300 * Fleet.MILLI;
   private static final long TIMEOUT_NANOS = 90 * Fleet.SECOND;
 
@@ -50,10 +50,10 @@ final class Applications {
   /** The state that the clients must get beyond. */
   private String expected = "";
 
-  Applications(Fleet fleet, Inventory inventory, HistoryChecker checker) {
-    this.fleet = fleet;
-    this.inventory = inventory;
-    this.checker = checker;
+  Applications(Operator operator) {
+    fleet = operator.fleet;
+    inventory = operator.inventory;
+    checker = operator.checker;
     reads = new ReadChecker(fleet.world(), inventory, checker);
     random = fleet.world().random("applications");
     remoteFile = inventory.currentFile();
@@ -68,11 +68,13 @@ final class Applications {
     watches = true;
   }
 
-  void start() {
-    fleet.world().after(POLL_NANOS, this::tick);
+  @Override
+  public void start() {
+    fleet.world().every(POLL_NANOS, this::tick);
   }
 
-  void stop() {
+  @Override
+  public void stop() {
     stopped = true;
     checker.stayQuietUntil(Long.MAX_VALUE);
   }
@@ -99,7 +101,7 @@ final class Applications {
       GroupIdentity chosen = fleet.cluster().directoryOfClient(client).history().id();
       checker.checkChoice(client, chosen, remoteFile.members().values());
     }
-    if (stopped && !hasRemoteProgressed()) {
+    if (stopped && !hasRecovered()) {
       remote().submit();
     }
     for (SimNode member : inventory.intact()) {
@@ -110,7 +112,6 @@ final class Applications {
         reads.readOn(member);
       }
     }
-    fleet.world().after(POLL_NANOS, this::tick);
   }
 
   private void poll(ApplicationClient client) {
@@ -122,7 +123,7 @@ final class Applications {
 
   private ApplicationClient clientOf(SimNode member) {
     return embedded.computeIfAbsent(
-        SimProvisioner.lifecycleOf(member),
+        member.lifecycle(),
         process ->
             wrap(
                 member.toString(),
@@ -149,13 +150,11 @@ final class Applications {
   }
 
   /** Restarts the remote clients if one has had no chance to learn of any member that is up. */
-  void restartStrandedRemotes() {
+  @Override
+  public void startLivenessCheck() {
     if (!remoteLogs.keySet().stream().allMatch(this::knowsLiveMember)) {
       restartRemotes();
     }
-  }
-
-  void expectProgress() {
     expected = checker.acknowledged();
   }
 
@@ -167,7 +166,8 @@ final class Applications {
         .anyMatch(member -> !directory.address(member.id()).equals(member.id().value()));
   }
 
-  boolean hasRemoteProgressed() {
+  @Override
+  public boolean hasRecovered() {
     return remote().describeLag(expected) == null;
   }
 
@@ -176,7 +176,7 @@ final class Applications {
     if (!remoteLogs.keySet().stream().allMatch(this::canFindGroup)) {
       restartRemotes();
     }
-    expectProgress();
+    expected = checker.acknowledged();
     World world = fleet.world();
     if (!world.runUntil(() -> describeLag() == null, world.now() + TIMEOUT_NANOS)) {
       world.fail("a client makes no progress although the group is healthy: " + describeLag());
@@ -192,7 +192,7 @@ final class Applications {
     List<GroupHistory> running =
         inventory.intact().stream()
             .filter(SimNode::isUp)
-            .map(member -> SimProvisioner.lifecycleOf(member).gateway().history())
+            .map(member -> member.lifecycle().gateway().history())
             .toList();
     // Another group has had most of the configured addresses; see limits 2 and 5 of the life cycle.
     if (running.stream().allMatch(each -> own.relationTo(each) == Relation.UNRELATED)) {

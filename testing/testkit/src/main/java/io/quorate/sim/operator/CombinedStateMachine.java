@@ -7,9 +7,9 @@ import io.quorate.api.statemachine.QueryContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.StateMachineWrapper;
+import io.quorate.sim.machine.PrefixedSnapshot;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 
 /**
  * Runs a user's state machine beside the {@link WriteList}, from which the operator learns the
@@ -53,26 +53,7 @@ record CombinedStateMachine(WriteList writes, StateMachine user) implements Stat
 
   @Override
   public SnapshotSource capture() {
-    SnapshotSource first = writes.capture();
-    SnapshotSource second = user.capture();
-    return new SnapshotSource() {
-      @Override
-      public void writeTo(OutputStream out) throws IOException {
-        first.writeTo(out);
-        second.writeTo(out);
-      }
-
-      @Override
-      public void writeForComparison(OutputStream out) throws IOException {
-        first.writeForComparison(out);
-        second.writeForComparison(out);
-      }
-
-      @Override
-      public void close() {
-        second.close();
-      }
-    };
+    return new PrefixedSnapshot(writes.capture(), /* comparesPrefix= */ true, user.capture());
   }
 
   @Override

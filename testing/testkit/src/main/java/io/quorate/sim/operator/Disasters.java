@@ -12,7 +12,6 @@ import io.quorate.sim.world.SimRandom;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntFunction;
 
 /**
  * Loses all machines of the group. Seconds or decades later, the operator recovers it from one
@@ -24,12 +23,11 @@ final class Disasters {
   /** A backup, and writes that it must contain. */
   private record Saved(RecoveryTools.Backup backup, String state, int history) {}
 
+  private final RandomOperator operator;
   private final AdminClient admin;
   private final Fleet fleet;
   private final Inventory inventory;
-  private final RecoveryTools tools;
   private final TokenChecker tokens;
-  private final IntFunction<List<SimNode>> newGroup;
   private final List<Saved> backups = new ArrayList<>();
 
   /** How far the wall clocks were advanced. Simulating years would take too long. */
@@ -37,17 +35,12 @@ final class Disasters {
 
   private long voterChanges;
 
-  Disasters(
-      AdminClient admin,
-      RecoveryTools tools,
-      ReadChecker reads,
-      IntFunction<List<SimNode>> newGroup) {
-    this.admin = admin;
-    this.tools = tools;
-    this.newGroup = newGroup;
-    fleet = admin.fleet();
-    inventory = admin.inventory();
-    tokens = new TokenChecker(fleet, admin.checker(), reads);
+  Disasters(RandomOperator operator, ReadChecker reads) {
+    this.operator = operator;
+    admin = operator.admin;
+    fleet = operator.fleet;
+    inventory = operator.inventory;
+    tokens = new TokenChecker(fleet, operator.checker, reads);
   }
 
   void loseAndRecover(SimRandom random) {
@@ -58,8 +51,7 @@ final class Disasters {
     backups.add(new Saved(admin.backUp(survivor), state, inventory.history));
     admin.sleep(random.between(0, SECOND));
     try {
-      boolean canForce =
-          !fleet.backends().usesObjectStore(inventory.backend) && inventory.voters().size() > 1;
+      boolean canForce = !inventory.usesObjectStore() && inventory.voters().size() > 1;
       String kept =
           canForce && random.chance(0.6)
               ? force(survivor, random)
@@ -91,9 +83,7 @@ final class Disasters {
     long second = loseGroup(random, /* mayBeBehind= */ true);
     cut.forEach(Link::repair);
     fleet.setPartitioned(survivor, false);
-    tools.forceMembers(survivor, inventory.backend, second);
-    inventory.beginHistory();
-    inventory.members.put(survivor.id(), survivor);
+    operator.forceMembers(survivor, second);
     return kept;
   }
 
@@ -102,7 +92,8 @@ final class Disasters {
     fleet.world().coverage().hit(ofLastGroup ? "disaster.restore" : "disaster.older backup");
     long second = loseGroup(random, ofLastGroup);
     inventory.backend = fleet.backends().newRandomSpec(inventory.backend.name(), random);
-    tools.restore(saved.backup, newGroup.apply(random.chance(0.2) ? 1 : 3), second);
+    operator.tools.restore(
+        saved.backup, operator.provisionGroup(random.chance(0.2) ? 1 : 3), second);
     return saved.state;
   }
 

@@ -6,7 +6,6 @@ import io.quorate.core.port.Backend;
 import io.quorate.core.recovery.LostDiskRecovery;
 import io.quorate.sim.cluster.ClusterOperator;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.cluster.SimProvisioner;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -40,8 +39,7 @@ final class DiskDamage implements ClusterOperator {
   void tolerate(Tolerance wanted) {
     // A procedure may switch from the object store to a group of one or two disks.
     boolean redundant =
-        inventory.voters().size() >= 3
-            || (wanted == Tolerance.ANY && fleet.backends().usesObjectStore(inventory.backend));
+        inventory.voters().size() >= 3 || (wanted == Tolerance.ANY && inventory.usesObjectStore());
     tolerance = redundant && inventory.substitutes.isEmpty() ? wanted : Tolerance.NONE;
   }
 
@@ -55,7 +53,7 @@ final class DiskDamage implements ClusterOperator {
   /** Returns true if a disk has damage that its replica cannot repair, or has not noticed. */
   static boolean needsNewDisk(SimNode member) {
     member.disk().heal();
-    return SimProvisioner.isRolledBack(member)
+    return member.isRolledBack()
         || Replicas.snapshots(member).list().size() < member.disk().snapshotSlots().size()
         || !member.disk().damaged().isEmpty();
   }
@@ -104,10 +102,10 @@ final class DiskDamage implements ClusterOperator {
       if (!new NewDirectories(fleet, inventory).confirm(machine)) {
         tools.recoverLostDisk(machine);
       }
-      SimProvisioner.setAwaitsRecovery(machine, false);
+      machine.data().setAwaitsRecovery(false);
       awaitingGroup.remove(machine);
     } catch (LostDiskRecovery.GroupUnavailable e) {
-      SimProvisioner.setAwaitsRecovery(machine, true);
+      machine.data().setAwaitsRecovery(true);
       awaitingGroup.add(machine);
       fleet.world().after(Fleet.SECOND / 2, () -> retry(machine));
     } catch (Backend.CannotRecover e) {

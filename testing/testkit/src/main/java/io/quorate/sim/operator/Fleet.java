@@ -7,12 +7,12 @@ import io.quorate.core.group.BackendSpec;
 import io.quorate.core.lifecycle.Bootstrap;
 import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.sim.cluster.BackendCatalog;
-import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.cluster.SimPlugin;
 import io.quorate.sim.cluster.SimProvisioner;
 import io.quorate.sim.net.Link;
+import io.quorate.sim.world.Participant;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,7 +29,7 @@ import java.util.function.Predicate;
  * Provisions the machines of a {@link SimCluster} for the operator, writes their files and
  * partitions them. A replaced disk is a new machine, so the old one can always be started again.
  */
-final class Fleet implements AutoCloseable {
+final class Fleet implements Participant {
   static final long MILLI = 1_000_000;
   static final long SECOND = 1_000 * MILLI;
 
@@ -78,7 +78,7 @@ final class Fleet implements AutoCloseable {
 
   /** Starts a machine unless it is running. Powers off any other machine at its address. */
   void start(SimNode machine) {
-    if (!SimProvisioner.isPoweredOn(machine)) {
+    if (!machine.process().isPoweredOn()) {
       machine.trace("is powered on at " + Replicas.address(machine) + " with " + file(machine));
     }
     provisioner.powerOn(machine);
@@ -104,7 +104,7 @@ final class Fleet implements AutoCloseable {
     if (machine.disk().logBackend() == null) {
       firstBackends.put(machine, file.backend());
     }
-    NodeLocation.of(machine).list(file.members());
+    machine.location().list(file.members());
     machine.writeConfigFile(
         new StartupConfig(
             cluster.group(),
@@ -152,7 +152,7 @@ final class Fleet implements AutoCloseable {
     for (SimNode from : files.keySet()) {
       for (SimNode to : files.keySet()) {
         if (isPartitioned(from) != isPartitioned(to)) {
-          cut.add(cluster.network().link(from.machine().value(), to.machine().value()));
+          cut.add(from.linkTo(to));
         }
       }
     }

@@ -75,7 +75,7 @@ final class HistoryChecker {
         onConnected(fleet.cluster().node(both.dialer()), fleet.cluster().node(both.acceptor()));
       }
     });
-    world.after(WRITE_EVERY_NANOS, this::tick);
+    world.every(WRITE_EVERY_NANOS, this::tick);
   }
 
   long faultsEndNanos() {
@@ -194,10 +194,9 @@ final class HistoryChecker {
     if (!isQuiet()) {
       write();
     }
-    world.after(WRITE_EVERY_NANOS, this::tick);
   }
-
   /** Sends one write to each replica that considers itself a leader. */
+
   private void write() {
     for (SimNode leader : fleet.machines(machine -> hasRole(machine, Role.LEADER))) {
       world.coverage().hit(OperatorRun.WRITES);
@@ -219,8 +218,7 @@ final class HistoryChecker {
   }
 
   private boolean usesCurrentBucket(SimNode machine) {
-    return fleet.backends().usesObjectStore(inventory.backend)
-        && status(machine).backend().equals(inventory.backend);
+    return inventory.usesObjectStore() && status(machine).backend().equals(inventory.backend);
   }
 
   private void onAcknowledged(SimNode leader, String state) {
@@ -311,7 +309,7 @@ final class HistoryChecker {
   }
 
   private static boolean dials(SimNode from, SimNode to) {
-    NodeLocation location = NodeLocation.of(from);
+    NodeLocation location = from.location();
     String address = location.known().get(to.id());
     SimNode holder = location.holderOf(to.id());
     // The owner of the address is running, so only an outdated DNS record leads to the other

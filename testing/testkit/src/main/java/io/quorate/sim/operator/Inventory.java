@@ -7,6 +7,7 @@ import static io.quorate.sim.operator.Replicas.address;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.sim.cluster.BackendCatalog;
 import io.quorate.sim.cluster.SimNode;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -57,8 +58,20 @@ final class Inventory {
    */
   int history;
 
-  Inventory(BackendSpec backend) {
-    this.backend = backend;
+  private final BackendCatalog catalog;
+
+  Inventory(BackendCatalog catalog, String backendName) {
+    this.catalog = catalog;
+    backend = catalog.newDefaultSpec(backendName);
+  }
+
+  /** Selects a backend with default settings. With an object store, it gets an unused prefix. */
+  void selectBackend(String name) {
+    backend = catalog.newDefaultSpec(name);
+  }
+
+  boolean usesObjectStore() {
+    return catalog.usesObjectStore(backend);
   }
 
   List<SimNode> intact() {

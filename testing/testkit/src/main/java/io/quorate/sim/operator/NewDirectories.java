@@ -6,7 +6,6 @@ import static java.util.stream.Collectors.toSet;
 
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.identity.IdentityReport;
-import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.disk.SimDisk;
 import java.util.HashSet;
@@ -64,7 +63,7 @@ record NewDirectories(Fleet fleet, Inventory inventory) {
 
   private Set<GroupIdentity> groupsWithLeader(SimNode machine) {
     return fleet.file(machine).members().values().stream()
-        .map(NodeLocation.of(machine)::reach)
+        .map(machine.location()::reach)
         .filter(Objects::nonNull)
         .map(peer -> Replicas.status(peer).report())
         .filter(IdentityReport::hasLeader)

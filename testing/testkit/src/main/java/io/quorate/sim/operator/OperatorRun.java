@@ -16,6 +16,8 @@ import io.quorate.sim.fault.FaultKind;
 import io.quorate.sim.machine.StateMachineWorkload;
 import io.quorate.sim.workload.LoadProfile;
 import io.quorate.sim.workload.SimWorkload;
+import io.quorate.sim.workload.WorkloadOptions;
+import io.quorate.sim.world.World;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -23,12 +25,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The workload of a run with the {@code operator} feature. Its checks allow several histories. */
-public final class OperatorRun implements SimWorkload, AutoCloseable {
+public final class OperatorRun extends SimWorkload {
   /** The sizes of new groups, with their frequencies. */
   public static final List<Integer> GROUP_SIZES = List.of(1, 1, 3, 3, 3, 5);
 
@@ -38,16 +39,13 @@ public final class OperatorRun implements SimWorkload, AutoCloseable {
   static final String WRITES = "writes sent";
   static final String ACKNOWLEDGED = "writes acknowledged";
 
-  private record Parts(
-      Fleet fleet, HistoryChecker checker, RandomOperator operator, Applications applications) {}
+  private record Parts(RandomOperator operator, Applications applications) {}
 
   private final int nodes;
   private final List<Fault> schedule;
   private final long faultsEndNanos;
   private final boolean switches;
   private final @Nullable StateMachineWorkload<?, ?, ?> user;
-  private final LoadProfile profile;
-  private Predicate<NodeId> rewords = machine -> false;
   private @Nullable Parts parts;
 
   /**
@@ -60,25 +58,26 @@ public final class OperatorRun implements SimWorkload, AutoCloseable {
    * @param user the workload of a user's state machine, which runs beside the operator's own
    */
   public OperatorRun(
+      World world,
       int nodes,
       List<Fault> schedule,
       long timeNanos,
       boolean switches,
       @Nullable StateMachineWorkload<?, ?, ?> user) {
+    super(world, WorkloadOptions.CALM, user == null ? new LoadProfile() : user.profile());
     this.nodes = nodes;
     this.schedule = schedule;
     faultsEndNanos = timeNanos;
     this.switches = switches;
     this.user = user;
-    profile = user == null ? new LoadProfile() : user.profile();
   }
 
   @Override
   public StateMachine stateMachine(NodeId node) {
-    SimCluster cluster = parts().fleet.cluster();
+    SimCluster cluster = cluster();
     if (user == null) {
       int version = cluster.deployments().versionOf(cluster.node(node).id());
-      return new WriteList(cluster, node, profile, rewords.test(node), version);
+      return new WriteList(cluster, node, profile, profile.rewords(node), version);
     }
     StateMachine machine = user.stateMachine(node);
     return new CombinedStateMachine(
@@ -86,25 +85,14 @@ public final class OperatorRun implements SimWorkload, AutoCloseable {
   }
 
   @Override
-  public void rewordResults(Predicate<NodeId> atStart) {
-    ifUser(workload -> workload.rewordResults(atStart));
-    rewords = atStart;
-  }
-
-  @Override
-  public void connect(SimCluster cluster) {
-    var fleet = new Fleet(cluster);
-    var inventory = new Inventory(fleet.backends().newDefaultSpec(cluster.protocol()));
-    var checker = new HistoryChecker(fleet, inventory, faultsEndNanos, profile);
-    var operator = new RandomOperator(fleet, inventory, checker, switches);
+  protected void addClients(SimCluster cluster) {
+    var operator = new RandomOperator(cluster, faultsEndNanos, profile, switches);
     operator.provisionGroup(nodes);
-    parts = new Parts(fleet, checker, operator, new Applications(fleet, inventory, checker));
-    ifUser(workload -> workload.connect(cluster, this));
-  }
-
-  private void ifUser(Consumer<StateMachineWorkload<?, ?, ?>> action) {
+    add(operator.fleet);
+    parts = new Parts(operator, add(new Applications(operator)));
     if (user != null) {
-      action.accept(user);
+      user.runBeside(this);
+      add(user).connect(cluster);
     }
   }
 
@@ -114,47 +102,39 @@ public final class OperatorRun implements SimWorkload, AutoCloseable {
 
   /** Sets an action that runs whenever a replica reaches a step of a backend switch. */
   public void onSwitchStep(BiConsumer<SimNode, BackendSwitchStep> action) {
-    parts().fleet.provisioner().setSwitchListener(action);
+    parts().operator.fleet.provisioner().setListener(action);
   }
 
   /** Takes all steps, which may outlast the faults. Only the intact members remain afterwards. */
-  public void takeSteps(Runnable endFaults) {
-    Fleet fleet = parts().fleet;
-    fleet
-        .world()
-        .at(
-            faultsEndNanos,
-            () -> {
-              endFaults.run();
-              fleet.applyPartition();
-            });
-    parts()
-        .operator
-        .run(
-            schedule.stream()
-                .filter(step ->
-                    step.kind() == FaultKind.OPERATE && step.isFor(fleet.cluster().protocol()))
-                .filter(step -> step.atNanos() <= faultsEndNanos)
-                .sorted(Comparator.comparingLong(Fault::atNanos))
-                .toList(),
-            parts().applications);
+  @Override
+  public void drive(Runnable endFaults) {
+    world.at(
+        faultsEndNanos,
+        () -> {
+          endFaults.run();
+          parts().operator.fleet.applyPartition();
+        });
+    List<Fault> steps =
+        schedule.stream()
+            .filter(step -> step.kind() == FaultKind.OPERATE && step.isFor(cluster().protocol()))
+            .filter(step -> step.atNanos() <= faultsEndNanos)
+            .sorted(Comparator.comparingLong(Fault::atNanos))
+            .toList();
+    parts().operator.run(steps, parts().applications);
     parts().applications.checkProgress();
   }
 
   @Override
-  public LoadProfile profile() {
-    return profile;
-  }
-
-  @Override
-  public Supplier<LogClient> addClient(SimCluster cluster, String name, ClientOptions options) {
-    return parts().applications.addRemote(name, options);
+  public Supplier<LogClient> addClient(String name, ClientOptions clientOptions) {
+    return parts().applications.addRemote(name, clientOptions);
   }
 
   @Override
   public CompletableFuture<Receipt> submit(
       int client, Function<byte[], CompletableFuture<Receipt>> via) {
-    return user == null ? parts().checker.submit("c" + client, via) : user.submit(client, via);
+    return user == null
+        ? parts().operator.checker.submit("c" + client, via)
+        : user.submit(client, via);
   }
 
   @Override
@@ -172,35 +152,6 @@ public final class OperatorRun implements SimWorkload, AutoCloseable {
   }
 
   @Override
-  public void start() {
-    parts().applications.start();
-    ifUser(SimWorkload::start);
-  }
-
-  @Override
-  public void stop() {
-    parts().applications.stop();
-    ifUser(SimWorkload::stop);
-  }
-
-  @Override
-  public void startLivenessCheck() {
-    parts().applications.restartStrandedRemotes();
-    parts().applications.expectProgress();
-    ifUser(SimWorkload::startLivenessCheck);
-  }
-
-  @Override
-  public boolean hasRecovered() {
-    return parts().applications.hasRemoteProgressed() && (user == null || user.hasRecovered());
-  }
-
-  @Override
-  public int inFlight() {
-    return user == null ? 0 : user.inFlight();
-  }
-
-  @Override
   public long stateIndex(SimNode node) {
     // Both terms only grow, so equal sums imply equal terms.
     return node.isUp()
@@ -214,27 +165,17 @@ public final class OperatorRun implements SimWorkload, AutoCloseable {
   }
 
   @Override
-  public void checkAll() {
-    ifUser(SimWorkload::checkAll);
-  }
-
-  @Override
   public long called() {
-    return parts().fleet.world().coverage().count(WRITES);
+    return world.coverage().count(WRITES);
   }
 
   @Override
   public long completed() {
-    return parts().fleet.world().coverage().count(ACKNOWLEDGED);
+    return world.coverage().count(ACKNOWLEDGED);
   }
 
   @Override
   public long applied() {
     return completed();
-  }
-
-  @Override
-  public void close() {
-    parts().fleet.close();
   }
 }

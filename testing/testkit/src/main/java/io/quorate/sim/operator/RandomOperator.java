@@ -12,16 +12,16 @@ import static io.quorate.sim.operator.Replicas.status;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.BackendSpec;
-import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.port.Backend;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.sim.cluster.SimAddresses;
+import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.cluster.SimProvisioner;
 import io.quorate.sim.fault.Fault;
 import io.quorate.sim.fault.OperatorStep;
 import io.quorate.sim.operator.DiskDamage.Tolerance;
 import io.quorate.sim.trace.TraceKind;
+import io.quorate.sim.workload.LoadProfile;
 import io.quorate.sim.world.SimRandom;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -37,33 +37,19 @@ import org.jspecify.annotations.Nullable;
  * Names and addresses come from small pools, files are rarely updated, and no machine is ever
  * destroyed.
  */
-final class RandomOperator {
+final class RandomOperator extends Operator {
   private static final List<NodeId> NAMES =
       Stream.of("n1", "n2", "n3", "n4", "n5").map(NodeId::of).toList();
   private static final List<String> ADDRESSES = List.of("a", "b", "c", "d", "e", "f");
 
-  private final Fleet fleet;
-  private SimRandom random;
-  private final Inventory inventory;
-  private final HistoryChecker checker;
-  private final AdminClient admin;
-  private final RecoveryTools tools;
-  private final DiskDamage damage;
   private final boolean switches;
   private final List<RecoveryTools.Backup> backups = new ArrayList<>();
   private final Set<String> restores = new HashSet<>();
   private @Nullable Disasters disasters;
 
-  RandomOperator(Fleet fleet, Inventory inventory, HistoryChecker checker, boolean switches) {
-    this.fleet = fleet;
-    random = fleet.world().random("operator");
-    this.inventory = inventory;
-    this.checker = checker;
+  RandomOperator(SimCluster cluster, long faultsEndNanos, LoadProfile profile, boolean switches) {
+    super(cluster, "operator", faultsEndNanos, profile);
     this.switches = switches;
-    admin = new AdminClient(fleet, inventory, checker, random);
-    tools = new RecoveryTools(fleet, random);
-    damage = new DiskDamage(fleet, inventory, tools);
-    fleet.provisioner().setOperator(damage);
   }
 
   /**
@@ -71,43 +57,33 @@ final class RandomOperator {
    */
   void run(List<Fault> steps, Applications clients) {
     inventory.writesGroupId = random.chance(0.3);
-    if (inventory.writesGroupId && !usesObjectStore()) {
+    if (inventory.writesGroupId && !inventory.usesObjectStore()) {
+      trace("initializes", members());
       initialize();
     }
-    inventory.intact().forEach(fleet::start);
-    admin.awaitCaughtUp(inventory.intact());
+    startAll();
     backUp();
     damage.tolerate(Tolerance.ANY);
     for (Fault step : steps) {
-      fleet.world().coverage().hit(OperatorRun.STEPS);
-      admin.sleep(step.atNanos() - fleet.world().now());
+      world.coverage().hit(OperatorRun.STEPS);
+      admin.sleep(step.atNanos() - world.now());
       random = new SimRandom(step.amount()).child("step");
       take(OperatorStep.named(step.place()), clients);
       damage.tolerate(Tolerance.ANY);
       if (random.chance(0.1)) {
-        trace("restarts the clients of", inventory.intact());
+        trace("restarts the clients of", members());
         clients.restartRemotes();
       }
       admin.sleep(random.logBetween(5 * MILLI, SECOND));
     }
-    admin.sleep(checker.faultsEndNanos() - fleet.world().now());
+    admin.sleep(checker.faultsEndNanos() - world.now());
     repair();
     reconnect();
-    admin.awaitCaughtUp(inventory.intact());
-    for (SimNode old : fleet.machines(machine -> !inventory.intact().contains(machine))) {
+    admin.awaitCaughtUp(members());
+    for (SimNode old : fleet.machines(machine -> !members().contains(machine))) {
       fleet.stop(old);
       old.retire();
       old.disk().deleteLog();
-    }
-  }
-
-  /** Runs {@code init} with a chosen group id, so that a majority can start the group. */
-  private void initialize() {
-    trace("initializes", inventory.intact());
-    inventory.groupId = GroupIdentity.of(random.nextLong());
-    for (SimNode member : inventory.intact()) {
-      fleet.setFile(member, inventory.currentFile());
-      tools.initialize(member);
     }
   }
 
@@ -123,7 +99,7 @@ final class RandomOperator {
       case RESTART -> restart();
       case PARTITION -> partition();
       case RECONNECT -> reconnect();
-      case UPDATE_FILES -> updateFiles();
+      case UPDATE_FILES -> updateSomeFiles();
       case BOOT_OLD -> bootOldMachines();
       case WIPE -> wipe();
       case REUSE_IPS -> reuseIps();
@@ -142,28 +118,28 @@ final class RandomOperator {
 
   private void recoverFromDisaster(Applications clients) {
     if (disasters == null) {
-      disasters = new Disasters(admin, tools, clients.reads(), this::provisionGroup);
+      disasters = new Disasters(this, clients.reads());
     }
-    trace("loses", inventory.intact());
+    trace("loses", members());
     disasters.loseAndRecover(random);
     growSometimes();
   }
 
   /** Lets the group fall asleep. The next steps may find it sleeping. */
   private void idle() {
-    trace("stops writing to", inventory.intact());
-    checker.stayQuietUntil(fleet.world().now() + random.between(3 * SECOND, 8 * SECOND));
+    trace("stops writing to", members());
+    checker.stayQuietUntil(world.now() + random.between(3 * SECOND, 8 * SECOND));
     admin.sleep(3 * SECOND);
-    if (inventory.intact().stream()
+    if (members().stream()
         .anyMatch(
             member -> member.isUp() && report(member).protocol().details().containsKey("asleep"))) {
-      fleet.world().coverage().hit("operator.finds a member asleep");
+      world.coverage().hit("operator.finds a member asleep");
     }
   }
 
   /** Restarts machines in turn. Each gets the IP address of the previous one, as containers do. */
   private void reuseIps() {
-    SimAddresses addresses = SimAddresses.of(fleet.cluster());
+    SimAddresses addresses = fleet.cluster().addresses();
     String free = addresses.newIp();
     for (SimNode machine : fleet.machines(each -> each.isUp() && random.chance(0.8))) {
       if (machine.isUp()) {
@@ -182,11 +158,11 @@ final class RandomOperator {
    * Moves members as the manual describes. Sometimes one starts before its address is announced.
    */
   private void move() {
-    for (SimNode member : some(inventory.intact())) {
-      if (usesObjectStore()
+    for (SimNode member : some(members())) {
+      if (inventory.usesObjectStore()
           || inventory.voters().size() >= 3
           || !inventory.voters().contains(member)) {
-        admin.awaitCaughtUp(inventory.intact().stream().filter(this::delaysMoves).toList());
+        admin.awaitCaughtUp(members().stream().filter(this::delaysMoves).toList());
         String address = addressFor(member.id());
         boolean early = random.chance(0.3);
         trace(early ? "moves and starts" : "moves", member + " to " + address);
@@ -207,7 +183,7 @@ final class RandomOperator {
   }
 
   private void powerOff() {
-    List<SimNode> members = some(inventory.intact());
+    List<SimNode> members = some(members());
     trace("powers off", members);
     members.forEach(fleet::stop);
   }
@@ -229,8 +205,8 @@ final class RandomOperator {
   }
 
   private void reconnect() {
-    trace("reconnects", inventory.intact());
-    admin.reconnect(inventory.intact());
+    trace("reconnects", members());
+    admin.reconnect(members());
     admin.sleep(SECOND / 2);
     if (!fleet
         .machines(machine -> hasRole(machine, Role.LEADER) && !checker.isCurrent(machine))
@@ -239,13 +215,13 @@ final class RandomOperator {
     }
   }
 
-  private void updateFiles() {
-    List<SimNode> machines = some(inventory.intact());
+  private void updateSomeFiles() {
+    List<SimNode> machines = some(members());
     trace("updates the files of", machines);
     inventory.writesGroupId = random.chance(0.3);
     for (SimNode machine : machines) {
       fleet.setFile(machine, inventory.currentFile());
-      SimProvisioner.nameOnlySelectedStore(machine);
+      machine.config().nameAllStores(false);
     }
   }
 
@@ -253,8 +229,7 @@ final class RandomOperator {
     for (SimNode old :
         fleet.machines(machine -> !inventory.members.containsValue(machine)).reversed()) {
       if (fleet
-              .machines(
-                  each -> SimProvisioner.isPoweredOn(each) && address(each).equals(address(old)))
+              .machines(each -> each.process().isPoweredOn() && address(each).equals(address(old)))
               .isEmpty()
           && random.chance(0.8)) {
         trace("boots the old machine", old);
@@ -268,14 +243,14 @@ final class RandomOperator {
     repairDamage();
     // A machine whose file lists only itself creates a second group.
     List<SimNode> victims =
-        some(preferring(inventory.intact(), member -> fleet.file(member).members().size() == 1));
+        some(preferring(members(), member -> fleet.file(member).members().size() == 1));
     trace("wipes", victims);
     // The disks may be lost in an outage that stops the other members too.
-    (random.chance(0.3) ? inventory.intact() : victims).forEach(fleet::stop);
+    (random.chance(0.3) ? members() : victims).forEach(fleet::stop);
     for (SimNode victim : victims) {
-      SimNode empty = fleet.provision(victim.id(), address(victim), fleet.file(victim));
+      SimNode empty = substitute(victim, fleet.file(victim));
       fleet.setPartitioned(empty, fleet.isPartitioned(victim));
-      inventory.substitutes.put(victim.id(), empty);
+
       fleet.start(empty);
     }
     admin.sleep(random.between(0, SECOND));
@@ -291,7 +266,7 @@ final class RandomOperator {
     List.copyOf(inventory.substitutes.values()).forEach(this::keepIfAdmitted);
     List<SimNode> substitutes = List.copyOf(inventory.substitutes.values());
     substitutes.forEach(fleet::stop);
-    if (usesObjectStore() || substitutes.isEmpty()) {
+    if (inventory.usesObjectStore() || substitutes.isEmpty()) {
       inventory.substitutes.clear();
       substitutes.forEach(substitute -> fleet.start(replaceDisk(substitute)));
     } else if (random.chance(0.3)) {
@@ -315,7 +290,7 @@ final class RandomOperator {
     if (DiskDamage.needsNewDisk(member)) {
       trace("replaces the damaged disk of", member);
       fleet.stop(member);
-      if (usesObjectStore()) {
+      if (inventory.usesObjectStore()) {
         fleet.start(replaceDisk(member));
       } else {
         inventory.substitutes.put(member.id(), member);
@@ -323,12 +298,12 @@ final class RandomOperator {
       }
     } else {
       admin.awaitCaughtUp(List.of(member));
-      SimProvisioner.onRepaired(member);
+      member.process().forbidHalt();
     }
   }
 
   private void keepIfAdmitted(SimNode substitute) {
-    if (usesObjectStore()
+    if (inventory.usesObjectStore()
         || !checker.isCurrent(substitute)
         || !report(substitute).isServed()
         || hasRole(substitute, Role.RECOVERING)) {
@@ -338,14 +313,8 @@ final class RandomOperator {
     inventory.members.put(substitute.id(), substitute);
   }
 
-  private SimNode replaceDisk(SimNode old) {
-    SimNode machine = fleet.provision(old.id(), address(old), inventory.currentFile());
-    inventory.members.put(machine.id(), machine);
-    return machine;
-  }
-
   private void recoverLostDisks(List<SimNode> lost) {
-    admin.awaitCaughtUp(inventory.intact());
+    admin.awaitCaughtUp(members());
     List<SimNode> machines = lost.stream().map(this::replaceDisk).toList();
     for (SimNode machine : machines) {
       trace("recovers the lost disk of", machine);
@@ -369,13 +338,13 @@ final class RandomOperator {
     List<NodeId> free =
         NAMES.stream().filter(name -> !inventory.members.containsKey(name)).toList();
     if (!free.isEmpty()) {
-      add(random.pick(free), !usesObjectStore() && random.chance(0.25));
+      add(random.pick(free), !inventory.usesObjectStore() && random.chance(0.25));
     }
   }
 
   private void shrink() {
     if (inventory.voters().size() > 1) {
-      remove(random.pick(inventory.intact()));
+      remove(random.pick(members()));
     }
   }
 
@@ -392,11 +361,9 @@ final class RandomOperator {
 
   private void add(NodeId name, boolean learner) {
     admin.awaitCaughtUp(List.of());
-    String address = addressFor(name);
-    SimNode machine =
-        fleet.provision(name, address, inventory.currentFile().joining(name, address));
+    SimNode machine = joining(name, addressFor(name));
     if (random.coin()) {
-      SimProvisioner.nameOnlySelectedStore(machine);
+      machine.config().nameAllStores(false);
     }
     trace(learner ? "adds the learner" : "adds", machine);
     admin.add(machine, learner);
@@ -404,7 +371,7 @@ final class RandomOperator {
 
   private void remove(SimNode member) {
     // No quorum ensures that a remaining S3 replica knows of the latest switch.
-    admin.awaitCaughtUp(usesObjectStore() ? inventory.intact() : List.of());
+    admin.awaitCaughtUp(inventory.usesObjectStore() ? members() : List.of());
     trace("removes", member);
     admin.remove(member);
   }
@@ -429,14 +396,13 @@ final class RandomOperator {
       return;
     }
     List<SimNode> checked =
-        inventory.intact().stream()
-            .filter(member -> member.isUp() && !fleet.isPartitioned(member))
-            .toList();
+        members().stream().filter(member -> member.isUp() && !fleet.isPartitioned(member)).toList();
     if (2 * inventory.voters().stream().filter(checked::contains).count()
         <= inventory.voters().size()) {
-      checked = inventory.intact();
+      checked = members();
     }
-    if (usesObjectStore()) { // Every replica that uses the bucket would count as a member.
+    if (inventory
+        .usesObjectStore()) { // Every replica that uses the bucket would count as a member.
       fleet
           .machines(
               machine -> !inventory.members.containsValue(machine) && checker.isCurrent(machine))
@@ -451,28 +417,25 @@ final class RandomOperator {
    */
   private boolean force() {
     List<SimNode> survivors =
-        inventory.intact().stream()
+        members().stream()
             .filter(member ->
                 checker.isCurrent(member)
                     && status(member).backend().equals(inventory.backend)
                     && status(member).phase() == BackendSwitchStatus.Phase.ACTIVE)
             .toList();
-    if (usesObjectStore() || survivors.isEmpty()) {
+    if (inventory.usesObjectStore() || survivors.isEmpty()) {
       return false;
     }
     SimNode survivor = random.pick(preferring(survivors, fleet::isPartitioned));
     trace("forces a recovery on", survivor);
     stopReachable(fleet.isPartitioned(survivor));
     try {
-      tools.forceMembers(survivor, inventory.backend);
+      forceMembers(survivor, RecoveryTools.wallSecond(survivor));
     } catch (Backend.CannotRecover e) {
       survivor.trace("cannot be forced: " + e.getMessage());
       return false;
     }
-    inventory.beginHistory();
-    inventory.members.put(survivor.id(), survivor);
-    fleet.start(survivor);
-    admin.awaitCaughtUp(inventory.intact());
+    startAll();
     if (!fleet.isPartitioned(survivor) || random.chance(0.3)) {
       growSometimes(); // The new members usually take the addresses of the old majority.
     }
@@ -481,19 +444,16 @@ final class RandomOperator {
 
   private void restore() {
     stopReachable(false);
-    List<SimNode> caches = usesObjectStore() ? inventory.intact() : List.of();
-    inventory.backend =
-        fleet
-            .backends()
-            .newDefaultSpec(
-                random.chance(0.7) || !switches
-                    ? inventory.backend.name()
-                    : random.pick(fleet.backends().names()));
+    List<SimNode> caches = inventory.usesObjectStore() ? members() : List.of();
+    inventory.selectBackend(
+        random.chance(0.7) || !switches
+            ? inventory.backend.name()
+            : random.pick(fleet.backends().names()));
     List<SimNode> machines = provisionGroup(random.pick(OperatorRun.GROUP_SIZES));
     int backup = random.coin() ? backups.size() - 1 : random.below(backups.size());
     // Clocks differ, so the second may have been used already. The same number and backup would
     // prepare more members of the earlier restore instead of a new history.
-    while (!usesObjectStore()
+    while (!inventory.usesObjectStore()
         && !restores.add(backups.get(backup).restoreId(machines.getFirst()))) {
       admin.sleep(SECOND);
     }
@@ -502,7 +462,7 @@ final class RandomOperator {
     // A bucket is restored from one machine. The others get the new file, but keep their
     // directories.
     for (SimNode old : caches) {
-      if (usesObjectStore()
+      if (inventory.usesObjectStore()
           && !old.id().equals(machines.getFirst().id())
           && address(old).equals(inventory.currentFile().members().get(old.id()))) {
         fleet.stop(old);
@@ -514,8 +474,7 @@ final class RandomOperator {
       fleet.start(kept);
       admin.sleep(random.between(0, 5 * SECOND));
     }
-    inventory.intact().forEach(fleet::start);
-    admin.awaitCaughtUp(inventory.intact());
+    startAll();
   }
 
   /** Restores a backup. If the object store fails, the next attempt uses another prefix. */
@@ -525,8 +484,8 @@ final class RandomOperator {
       return true;
     } catch (IOException | Backend.CannotRecover e) {
       trace("cannot restore", String.valueOf(e.getMessage()));
-      inventory.backend = fleet.backends().newDefaultSpec(inventory.backend.name());
-      machines.forEach(machine -> fleet.setFile(machine, inventory.currentFile()));
+      inventory.selectBackend(inventory.backend.name());
+      updateFiles();
       return false;
     }
   }
@@ -534,17 +493,11 @@ final class RandomOperator {
   /** Stops the machines on one side of the partition. Those on the other side keep running. */
   private void stopReachable(boolean partitioned) {
     fleet.machines(machine -> fleet.isPartitioned(machine) == partitioned).forEach(fleet::stop);
-    admin.sleep(
-        SECOND - fleet.world().now() % SECOND); // The recovery commands wait for the next second.
+    admin.sleep(SECOND - world.now() % SECOND); // The recovery commands wait for the next second.
   }
 
   List<SimNode> provisionGroup(int size) {
-    inventory.beginHistory();
-    for (NodeId name : NAMES.subList(0, size)) {
-      inventory.members.put(name, fleet.provision(name, addressFor(name), inventory.currentFile()));
-    }
-    inventory.intact().forEach(machine -> fleet.setFile(machine, inventory.currentFile()));
-    return inventory.intact();
+    return provisionGroup(NAMES.subList(0, size), this::addressFor);
   }
 
   /**
@@ -553,13 +506,9 @@ final class RandomOperator {
    */
   private boolean delaysMoves(SimNode member) {
     return inventory.unrecorded.containsKey(member)
-        || (usesObjectStore()
-            && inventory.intact().stream()
+        || (inventory.usesObjectStore()
+            && members().stream()
                 .anyMatch(other -> Replicas.generation(other) > Replicas.generation(member)));
-  }
-
-  private boolean usesObjectStore() {
-    return fleet.backends().usesObjectStore(inventory.backend);
   }
 
   /** Usually returns the machines that match, if there are any, and otherwise all of them. */
@@ -576,7 +525,7 @@ final class RandomOperator {
   }
 
   private void trace(String step, Object target) {
-    fleet.world().coverage().hit("operator." + step);
-    fleet.world().trace(TraceKind.FAULT, "operator", null, step + " " + target, 0);
+    world.coverage().hit("operator." + step);
+    world.trace(TraceKind.FAULT, "operator", step + " " + target, 0);
   }
 }

@@ -4,7 +4,6 @@ package io.quorate.sim.operator;
 
 import io.quorate.api.ReadConsistency;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.cluster.SimProvisioner;
 import io.quorate.sim.world.World;
 import java.util.function.Consumer;
 
@@ -50,7 +49,7 @@ final class ReadChecker {
 
   /** Reads on an intact member, which may be a follower or a deposed leader. */
   void readOn(SimNode member) {
-    var sink = new ResultSink(begin(member.toString(), SimProvisioner.isRolledBack(member)));
+    var sink = new ResultSink(begin(member.toString(), member.isRolledBack()));
     member.send(
         gateway -> gateway.read(ReadConsistency.LINEARIZABLE, WriteList.encode(""), sink, 0));
   }

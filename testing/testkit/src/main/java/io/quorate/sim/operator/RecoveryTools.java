@@ -18,7 +18,6 @@ import io.quorate.core.recovery.LostDiskRecovery;
 import io.quorate.core.recovery.RestoredGroupState;
 import io.quorate.core.runtime.switching.BackendMetadata;
 import io.quorate.core.snapshot.SnapshotInput;
-import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.RemoteLogPlugin;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.cluster.SimProvisioner;
@@ -55,7 +54,7 @@ record RecoveryTools(Fleet fleet, SimRandom random) implements RemoteLogPlugin.B
     }
   }
 
-  private static long wallSecond(SimNode machine) {
+  static long wallSecond(SimNode machine) {
     return machine.clock().now().wallNanos() / Fleet.SECOND;
   }
 
@@ -85,7 +84,7 @@ record RecoveryTools(Fleet fleet, SimRandom random) implements RemoteLogPlugin.B
     var recovery =
         new LostDiskRecovery(
             machine.configFile(),
-            NodeLocation.of(machine).listed(),
+            machine.location().listed(),
             SimProvisioner.statusesSeenBy(machine),
             fleet.backends()::backend);
     recovery.execute(
@@ -96,10 +95,6 @@ record RecoveryTools(Fleet fleet, SimRandom random) implements RemoteLogPlugin.B
   }
 
   /** Runs {@code recover --force-members}. */
-  void forceMembers(SimNode survivor, BackendSpec backend) throws Backend.CannotRecover {
-    forceMembers(survivor, backend, wallSecond(survivor));
-  }
-
   void forceMembers(SimNode survivor, BackendSpec backend, long second)
       throws Backend.CannotRecover {
     survivor.disk().heal();
@@ -152,7 +147,7 @@ record RecoveryTools(Fleet fleet, SimRandom random) implements RemoteLogPlugin.B
   @Override
   public ObjectStore openStore() {
     return Objects.requireNonNull(fleet.cluster().objectStore())
-        .open(NodeId.of("operator"), 1, new CrashSwitch(), random);
+        .open(NodeId.of("operator"), new CrashSwitch(), random);
   }
 
   @Override

@@ -9,9 +9,7 @@ import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.switching.BackendMetadata;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
-import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.cluster.SimProvisioner;
 import java.util.Objects;
 
 /** Inspects the replica on a machine. */
@@ -19,13 +17,13 @@ final class Replicas {
   private Replicas() {}
 
   static boolean hasRole(SimNode node, Role role) {
-    Replica replica = node.isUp() ? SimProvisioner.lifecycleOf(node).replica() : null;
+    Replica replica = node.isUp() ? node.lifecycle().replica() : null;
     return replica != null && replica.role().role() == role;
   }
 
   /** Returns the backend and the members of a machine that is up. */
   static BackendSwitchStatus status(SimNode node) {
-    return SimProvisioner.lifecycleOf(node).status();
+    return node.lifecycle().status();
   }
 
   /** Returns the report of a machine that is up. */
@@ -39,7 +37,7 @@ final class Replicas {
   }
 
   static String address(SimNode node) {
-    return NodeLocation.of(node).address();
+    return node.location().address();
   }
 
   /** Returns the number of backend switches that the directory has recorded. */

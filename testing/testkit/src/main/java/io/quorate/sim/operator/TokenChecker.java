@@ -6,7 +6,7 @@ import io.quorate.api.Receipt;
 import io.quorate.api.Session;
 import io.quorate.api.error.SessionExpired;
 import io.quorate.core.client.LogClient;
-import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.cluster.SimClients;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.net.Link;
 import io.quorate.sim.net.SimNetwork;
@@ -54,16 +54,12 @@ final class TokenChecker {
     watcher =
         new ApplicationClient(
             world, checker, reads, "watcher", connect("watcher"), /* watches= */ true);
-    pollWatch();
+    watcher.pollWatch();
+    world.every(PAUSE_MEAN_NANOS, watcher::pollWatch);
   }
 
   private LogClient connect(String name) {
-    return SimCluster.clientOf(fleet::cluster, name, KvClient.PATIENT);
-  }
-
-  private void pollWatch() {
-    watcher.pollWatch();
-    world.after(PAUSE_MEAN_NANOS, this::pollWatch);
+    return SimClients.following(fleet::cluster, name, KvClient.PATIENT);
   }
 
   /** Records the tokens that a group has issued, once all of its machines are down. */

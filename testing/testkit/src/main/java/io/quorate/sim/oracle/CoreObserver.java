@@ -101,7 +101,7 @@ public final class CoreObserver {
     if (!stepped && isChanging(active)) {
       world.coverage().hit("members.restart in a change");
     }
-    world.trace(TraceKind.LIFE, node.value(), null, "members: " + active, 0);
+    world.trace(TraceKind.LIFE, node.value(), "members: " + active, 0);
     time.onConfiguration(active, oracle.traits());
     configured = active;
     members = active;
@@ -153,7 +153,7 @@ public final class CoreObserver {
       }
       case Event.SnapshotSaved saved -> {
         world.coverage().hit("snapshot.saved");
-        world.trace(TraceKind.SNAPSHOT, node.value(), null, saved, saved.snapshot().slot());
+        world.trace(TraceKind.SNAPSHOT, node.value(), saved, saved.snapshot().slot());
         oracle.onSnapshot(node, saved.snapshot());
       }
       case Event.SnapshotReceived received -> {
@@ -186,7 +186,7 @@ public final class CoreObserver {
 
   void onSnapshotInstall(SnapshotRef snapshot) {
     world.coverage().hit("snapshot.installed");
-    world.trace(TraceKind.SNAPSHOT, node.value(), null, "installs " + snapshot, snapshot.slot());
+    world.trace(TraceKind.SNAPSHOT, node.value(), "installs " + snapshot, snapshot.slot());
     beforeRestore.run();
     oracle.onSnapshot(node, snapshot);
     committed = Math.max(committed, snapshot.slot());
@@ -237,15 +237,15 @@ public final class CoreObserver {
   }
 
   void onHalt(String reason) {
-    world.trace(TraceKind.LIFE, node.value(), null, "halts: " + reason, 0);
+    world.trace(TraceKind.LIFE, node.value(), "halts: " + reason, 0);
   }
 
   void onTrace(Trace trace) {
     if (trace instanceof Trace.Noted noted) {
       world.coverage().hit("note." + noted.rule());
-      world.trace(TraceKind.NOTE, node.value(), null, trace, 0);
+      world.trace(TraceKind.NOTE, node.value(), trace, 0);
     } else {
-      world.trace(TraceKind.IGNORED, node.value(), null, trace, 0);
+      world.trace(TraceKind.IGNORED, node.value(), trace, 0);
     }
   }
 

@@ -323,7 +323,7 @@ public final class Oracle {
     if (entry.kind() == EntryKind.CONFIGURATION) {
       committedMembers = Configuration.decode(entry.body());
     }
-    world.trace(TraceKind.COMMIT, node.value(), null, entry, entry.hash().low());
+    world.trace(TraceKind.COMMIT, node.value(), entry, entry.hash().low());
   }
 
   private void countCommands(Entry entry) {
@@ -440,11 +440,7 @@ public final class Oracle {
   /** Records and checks a role change. */
   void onRole(NodeId node, RoleChange change, LogView log) {
     world.trace(
-        TraceKind.ROLE,
-        node.value(),
-        null,
-        new RoleChangeEvent(change, describers),
-        change.epoch());
+        TraceKind.ROLE, node.value(), new RoleChangeEvent(change, describers), change.epoch());
     if (!nameOf(node).equals(change.leader()) || change.role() != Role.LEADER) {
       return;
     }
@@ -512,7 +508,7 @@ public final class Oracle {
 
   /** Checks that a durable write discards no committed entry. */
   public void onDurable(NodeId node, DurableWrite write, List<Entry> discarded) {
-    world.trace(TraceKind.PERSIST, node.value(), null, describe(write), write.token());
+    world.trace(TraceKind.PERSIST, node.value(), describe(write), write.token());
     LogBase base = write.base();
     boolean conflict = false;
     for (Entry entry : discarded) {

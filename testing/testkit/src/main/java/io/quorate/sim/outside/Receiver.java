@@ -167,7 +167,7 @@ public final class Receiver {
 
   void call(NodeId from, String type, byte[] payload, Attempt attempt, ResponseCallback caller) {
     world.coverage().hit("effect.attempted");
-    world.trace(TraceKind.EFFECT, from.value(), null, attempt, attempt.number());
+    world.trace(TraceKind.EFFECT, from.value(), attempt, attempt.number());
     watcher.onAttempt(from, type, payload, attempt);
     CallOutcome outcome = rejectAll ? CallOutcome.REFUSED : randomOutcome();
     long mean = failureRate == 0 ? PROMPT_NANOS : meanNanos;
@@ -197,7 +197,7 @@ public final class Receiver {
     CallRecord line =
         new CallRecord(attempt.key(), attempt.epoch(), attempt.number(), world.now(), outcome);
     receivedCalls.add(line);
-    world.trace(TraceKind.EFFECT, "receiver", null, line, outcome.ordinal());
+    world.trace(TraceKind.EFFECT, "receiver", line, outcome.ordinal());
     if (outcome.isDone() && !done.add(attempt.key())) {
       world.coverage().hit("effect.repeated");
     }

@@ -257,7 +257,7 @@ public final class Scenario {
 
   /** Restarts a replica with code that returns other results, but keeps the same state. */
   public void restartWithOtherResults(SimNode node) {
-    workload.rewordResults(node.id()::equals);
+    workload.profile().rewordResults(node.id()::equals);
     cluster.oracle().allowDifferentSnapshots(); // The session table contains results.
     node.crash();
     node.start();
@@ -428,7 +428,7 @@ public final class Scenario {
     heal();
     if (workload.effectChecker() != null) {
       until(
-          () -> effectChecker().describePendingEffect() == null,
+          () -> effectChecker().describePendingWork() == null,
           DEFAULT_TIMEOUT,
           "every effect has completed or become a dead letter");
     }

@@ -85,17 +85,17 @@ public final class KvClient {
 
   /** Puts a value under a key. */
   public Pending put(int key, long value) {
-    return write(new KvCommand(Op.PUT, nextId(), true, key, value, 0, 0));
+    return write(Op.PUT, key, value, 0);
   }
 
   /** Adds to a value. This operation is not idempotent. */
   public Pending add(int key, long amount) {
-    return write(new KvCommand(Op.ADD, nextId(), true, key, amount, 0, 0));
+    return write(Op.ADD, key, amount, 0);
   }
 
   /** Puts a value with {@code padding} extra bytes, to fill the log. */
   public Pending putLarge(int key, long value, int padding) {
-    return write(new KvCommand(Op.PUT, nextId(), true, key, value, 0, padding));
+    return write(Op.PUT, key, value, padding);
   }
 
   /** Schedules a timer, replacing any timer with the same name. */
@@ -124,6 +124,10 @@ public final class KvClient {
         log.read(SimKvStateMachine.queryOf(key), consistency)
             .whenComplete((result, failure) -> ledger.onReadComplete(operation, result, failure));
     return new Pending(operation);
+  }
+
+  Pending write(Op op, int key, long value, int padding) {
+    return write(new KvCommand(op, nextId(), true, key, value, 0, padding));
   }
 
   private Pending write(KvCommand command) {

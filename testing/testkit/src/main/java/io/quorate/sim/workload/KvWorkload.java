@@ -5,7 +5,6 @@ package io.quorate.sim.workload;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
-import io.quorate.api.SessionOptions;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.DeterminismAudit;
@@ -18,38 +17,23 @@ import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A workload that runs key-value clients and random admin requests, and checks the clients'
  * responses with a {@link Ledger}.
  */
-public final class KvWorkload implements SimWorkload {
-  /** The key used by the {@code write} and {@code read} lines of a script. */
-  private static final int SCRIPT_KEY = 99;
+public final class KvWorkload extends SimWorkload {
 
-  private final World world;
-  private final WorkloadOptions options;
-  private final List<SimClient> clients = new ArrayList<>();
   private final SimRandom random;
-  private @Nullable SimCluster cluster;
-  private @Nullable Ledger ledger;
-  private @Nullable StaleReadWorkload colocatedClients;
-  private @Nullable TimerAndEffectChecker effectChecker;
-  private @Nullable ResubmittingClient standby;
-  private @Nullable WatchClient watcher;
-  private @Nullable SettingsRandomizer reconfigurations;
-  private @Nullable KvClient scriptClient;
-  private @Nullable NonRetryingClient directClient;
   private final boolean audit;
-  private final LoadProfile profile = new LoadProfile();
-  private Predicate<NodeId> rewordsResults = node -> false;
+  private @Nullable Ledger ledger;
+  private @Nullable TimerAndEffectChecker effectChecker;
+  private @Nullable WatchClient watcher;
+  private @Nullable ScriptClient script;
   private long submitted;
   private boolean stopped;
 
@@ -64,64 +48,49 @@ public final class KvWorkload implements SimWorkload {
    * @param audit whether to apply every command twice to check determinism
    */
   public KvWorkload(World world, WorkloadOptions options, boolean audit) {
-    this.world = world;
-    this.options = options;
+    super(world, options, new LoadProfile());
     this.audit = audit;
     this.random = world.random("operator");
   }
 
   @Override
   public StateMachine stateMachine(NodeId node) {
-    int version = cluster == null ? 1 : cluster.deployments().versionOf(node);
+    int version = deployments().versionOf(node);
     SimKvStateMachine machine = new SimKvStateMachine(node, this, version);
-    if (rewordsResults.test(node)) {
+    if (profile.rewords(node)) {
       machine.rewordResults();
     }
     return audit ? new DeterminismAudit(machine, machine::newSilentInstance) : machine;
   }
 
   @Override
-  public void connect(SimCluster to) {
-    cluster = to;
-    Ledger own = new Ledger(world, to.oracle());
-    ledger = own;
-    directClient = new NonRetryingClient(to, own);
+  protected void addClients(SimCluster to) {
+    ledger = new Ledger(world, to.oracle());
+    script = new ScriptClient(to, ledger);
     if (options.neighbours()) {
-      colocatedClients = new StaleReadWorkload(world, to, own, options.keys());
+      add(new StaleReadWorkload(world, to, ledger(), options.keys()));
     }
-    TimerAndEffectChecker checker = options.errands() ? new TimerAndEffectChecker(world, to) : null;
-    effectChecker = checker;
+    if (options.errands()) {
+      effectChecker = add(new TimerAndEffectChecker(world, to));
+    }
     to.settings().retainEvents(chooseEventRetention());
+    ResubmittingClient standby = null;
     if (options.advanced()) {
-      standby = new ResubmittingClient(world, to, own);
+      standby = add(new ResubmittingClient(world, to, ledger()));
       addWatch();
-      reconfigurations = new SettingsRandomizer(world, to, options);
+      add(new SettingsRandomizer(world, to, options));
     }
     for (int i = 1; i <= options.clients(); i++) {
-      LogClient client = to.client("c" + i, options.client());
-      clients.add(
-          new SimClient(
-              world, i, client, to.clientPlatform(), own, options, profile, checker, standby));
+      all.add(i - 1, new SimClient(this, i, to, standby));
     }
   }
 
   @Override
   public void addWatch() {
     if (watcher == null) {
-      LogClient client =
-          Objects.requireNonNull(cluster).clientOfMembers("watcher", options.client());
-      watcher = new WatchClient(world, client, ledger().events(), chooseEventRetention());
+      LogClient client = cluster().clientOfMembers("watcher", options.client());
+      watcher = add(new WatchClient(world, client, ledger().events(), chooseEventRetention()));
     }
-  }
-
-  @Override
-  public LoadProfile profile() {
-    return profile;
-  }
-
-  @Override
-  public void rewordResults(Predicate<NodeId> atStart) {
-    rewordsResults = atStart;
   }
 
   @Override
@@ -163,90 +132,47 @@ public final class KvWorkload implements SimWorkload {
 
   @Override
   public void start() {
-    clients.forEach(SimClient::start);
-    if (colocatedClients != null) {
-      colocatedClients.start();
-    }
-    if (watcher != null) {
-      watcher.start();
-    }
-    if (reconfigurations != null) {
-      reconfigurations.start();
-    }
+    super.start();
     if (options.adminMeanNanos() > 0) {
-      scheduleAdminCommand();
+      world.repeatUntil(
+          () -> stopped,
+          () -> random.exponential(options.adminMeanNanos()),
+          this::sendAdminCommand);
+    }
+  }
+
+  private void sendAdminCommand() {
+    SimNode node = random.pick(cluster().nodes());
+    SimNode target = random.pick(cluster().nodes());
+    boolean anyTarget = random.chance(0.3);
+    boolean snapshot = random.chance(0.5);
+    if (profile.isQuiet()) {
+      return;
+    }
+    SimNode leader = cluster().leader();
+    if (snapshot) {
+      node.order(new AdminCommand.TakeSnapshot());
+    } else {
+      (leader == null ? node : leader)
+          .order(new AdminCommand.TransferLeadership(anyTarget ? null : target.id()));
     }
   }
 
   @Override
   public void stop() {
     stopped = true;
-    clients.forEach(SimClient::stop);
-    if (colocatedClients != null) {
-      colocatedClients.stop();
-    }
-    if (standby != null) {
-      standby.stop();
-    }
-    if (watcher != null) {
-      watcher.stop();
-    }
-    if (reconfigurations != null) {
-      reconfigurations.stop();
-    }
+    super.stop();
   }
 
-  @Override
-  public void startLivenessCheck() {
-    clients.forEach(SimClient::startLivenessCheck);
-  }
-
-  @Override
-  public boolean hasRecovered() {
-    return clients.stream().allMatch(SimClient::hasRecovered);
-  }
-
-  @Override
-  public int inFlight() {
-    int colocated = colocatedClients == null ? 0 : colocatedClients.inFlight();
-    int repeated = standby == null ? 0 : standby.inFlight();
-    return colocated + repeated + clients.stream().mapToInt(SimClient::inFlight).sum();
-  }
-
-  /** Writes a value to the key of the script. */
-  public void write(long value) {
-    scriptClient().put(SCRIPT_KEY, value);
-  }
-
-  /** Reads the key of the script. */
-  public void read() {
-    scriptClient().get(SCRIPT_KEY);
-  }
-
-  /** Sends a write to one replica, without a session or retries. */
-  public void writeTo(NodeId replica, long value) {
-    Objects.requireNonNull(directClient).write(replica, KvCommand.Op.PUT, SCRIPT_KEY, value);
-  }
-
-  /** Adds 1 to the key of the script. */
-  public void increment() {
-    scriptClient().add(SCRIPT_KEY, 1);
-  }
-
-  /** Sends an increment to one replica, without a session or retries. */
-  public void incrementAt(NodeId replica) {
-    Objects.requireNonNull(directClient).write(replica, KvCommand.Op.ADD, SCRIPT_KEY, 1);
-  }
-
-  /** Sends a linearizable read to one replica, without retries. */
-  public void readFrom(NodeId replica) {
-    Objects.requireNonNull(directClient).get(replica, SCRIPT_KEY);
+  /** Returns the client that executes lines of a script, such as {@code write} and {@code read}. */
+  public ScriptClient script() {
+    return Objects.requireNonNull(script);
   }
 
   /** Returns a short label for an encoded command, such as {@code x=7} for a scripted write. */
   public static String label(byte[] encoded) {
     KvCommand command = KvCommand.decode(encoded);
-    if (command.key() != SCRIPT_KEY) {
+    if (command.key() != ScriptClient.KEY) {
       return command.op() + " k" + command.key();
     }
     return (command.op() == KvCommand.Op.ADD ? "x+=" : "x=") + command.a();
@@ -264,30 +190,12 @@ public final class KvWorkload implements SimWorkload {
     SimKvStateMachine kv = node.isUp() ? machineOf(node) : null;
     return kv == null
         ? null
-        : KvAnswer.decode(kv.query(SimKvStateMachine.queryOf(SCRIPT_KEY))).value();
-  }
-
-  /**
-   * Returns the client that executes a script's {@code write} and {@code read} lines. It is created
-   * on first use, so that it does not affect the run before then.
-   */
-  private KvClient scriptClient() {
-    KvClient client = scriptClient;
-    if (client == null) {
-      LogClient log = Objects.requireNonNull(cluster).client("c0", KvClient.PATIENT);
-      client = new KvClient(0, log, ledger(), SessionOptions.DEFAULT);
-      scriptClient = client;
-    }
-    return client;
+        : KvAnswer.decode(kv.query(SimKvStateMachine.queryOf(ScriptClient.KEY))).value();
   }
 
   /** Returns the ledger of requests and responses. */
   public Ledger ledger() {
-    Ledger own = ledger;
-    if (own == null) {
-      throw new IllegalStateException("the workload is not connected");
-    }
-    return own;
+    return Objects.requireNonNull(ledger, "the workload is not connected");
   }
 
   /** Returns the model of timers and effects, or null if they are disabled. */
@@ -295,15 +203,9 @@ public final class KvWorkload implements SimWorkload {
     return effectChecker;
   }
 
-  @Override
-  public @Nullable String describePendingWork() {
-    String pendingEffect = effectChecker == null ? null : effectChecker.describePendingEffect();
-    return pendingEffect != null ? pendingEffect : describePendingEvent();
-  }
-
   /** Describes the event that the long-lived watch has not received yet, or returns null. */
   public @Nullable String describePendingEvent() {
-    return watcher == null ? null : watcher.describePendingEvent();
+    return watcher == null ? null : watcher.describePendingWork();
   }
 
   @Override
@@ -312,7 +214,7 @@ public final class KvWorkload implements SimWorkload {
   }
 
   @Override
-  public void checkAll() {
+  public void finish() {
     ledger().checkAll();
   }
 
@@ -356,32 +258,6 @@ public final class KvWorkload implements SimWorkload {
     };
   }
 
-  private void scheduleAdminCommand() {
-    world.after(
-        random.exponential(options.adminMeanNanos()),
-        () -> {
-          SimCluster group = cluster;
-          if (stopped || group == null) {
-            return;
-          }
-          SimNode node = random.pick(group.nodes());
-          SimNode target = random.pick(group.nodes());
-          boolean anyTarget = random.chance(0.3);
-          AdminCommand command =
-              random.chance(0.5)
-                  ? new AdminCommand.TakeSnapshot()
-                  : new AdminCommand.TransferLeadership(anyTarget ? null : target.id());
-          if (command instanceof AdminCommand.TransferLeadership) {
-            SimNode leader = group.leader();
-            node = leader == null ? node : leader;
-          }
-          if (!profile.isQuiet()) {
-            node.order(command);
-          }
-          scheduleAdminCommand();
-        });
-  }
-
   /** Checks a command that a replica has applied. */
   void onApplied(
       NodeId node,
@@ -395,6 +271,6 @@ public final class KvWorkload implements SimWorkload {
   }
 
   DeploymentTracker deployments() {
-    return Objects.requireNonNull(cluster).deployments();
+    return cluster().deployments();
   }
 }

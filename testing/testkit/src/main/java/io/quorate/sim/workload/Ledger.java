@@ -135,7 +135,7 @@ public final class Ledger {
       int client = (int) (operation.id >>> 32);
       operation.historyId = history.call(client, call, world.now());
     }
-    world.trace(TraceKind.CALL, operation.client, null, operation.lazyDescription(), operation.id);
+    world.trace(TraceKind.CALL, operation.client, operation.lazyDescription(), operation.id);
     return operation;
   }
 
@@ -175,7 +175,7 @@ public final class Ledger {
     if (operation.historyId >= 0) {
       history.ok(operation.historyId, operation.modelResponse(response), index, world.now());
     }
-    world.trace(TraceKind.REPLY, operation.client, null, operation, index);
+    world.trace(TraceKind.REPLY, operation.client, operation, index);
     if (operation.command != null) {
       checkWrite(operation, response);
     } else {
@@ -201,8 +201,7 @@ public final class Ledger {
       history.info(operation.historyId, reason, world.now());
     }
     world.coverage().hit("operation." + operation.status + " " + reason);
-    world.trace(
-        TraceKind.REPLY, operation.client, null, operation + " " + reason, outcome.ordinal());
+    world.trace(TraceKind.REPLY, operation.client, operation + " " + reason, outcome.ordinal());
     if (operation.command != null) {
       checkOutcome(operation);
     }

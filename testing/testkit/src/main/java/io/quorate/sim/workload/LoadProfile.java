@@ -4,10 +4,12 @@ package io.quorate.sim.workload;
 
 import io.quorate.api.NodeId;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The properties of a workload that features change while it runs. */
 public final class LoadProfile {
   private boolean quiet;
+  private Predicate<NodeId> rewords = machine -> false;
   private Consumer<NodeId> applyListener = node -> {};
 
   /** Returns true while clients and operators make no new calls. */
@@ -28,5 +30,15 @@ public final class LoadProfile {
   /** Reports that a replica is applying a command. */
   public void onApply(NodeId node) {
     applyListener.accept(node);
+  }
+
+  /** Sets which machines start with code that returns other results for the same state. */
+  public void rewordResults(Predicate<NodeId> atStart) {
+    rewords = atStart;
+  }
+
+  /** Returns true if a machine that starts now gets that code. */
+  public boolean rewords(NodeId machine) {
+    return rewords.test(machine);
   }
 }

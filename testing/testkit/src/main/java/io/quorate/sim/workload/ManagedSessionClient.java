@@ -8,6 +8,7 @@ import io.quorate.api.error.ReadRefused;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.LogClient;
 import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.world.Participant;
 import io.quorate.sim.world.World;
 import java.time.Duration;
 import java.util.Map;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * A client of {@code log.submit}. It checks that its commands are applied in submission order, and
  * that each call completes within its timeout.
  */
-public final class ManagedSessionClient {
+public final class ManagedSessionClient implements Participant {
   private static final long TIMEOUT_SLACK_NANOS = 500_000_000;
   private static final long RETRY_NANOS = 50_000_000;
 
@@ -52,7 +53,7 @@ public final class ManagedSessionClient {
     this.workload = workload;
     this.number = number;
     this.checksOrder = !cluster.isOperated();
-    this.log = workload.addClient(cluster, "c" + number, options);
+    this.log = workload.addClient("c" + number, options);
     this.timeout = timeout;
   }
 
@@ -98,17 +99,18 @@ public final class ManagedSessionClient {
     }
   }
 
-  /** Submits commands until the group answers one. */
-  public void startLivenessCheck() {
+  /** Submits commands until the group answers one, because the faults have ended. */
+  @Override
+  public void stop() {
     submit(answered -> {
       recovered = answered;
       if (!answered) {
-        world.after(RETRY_NANOS, this::startLivenessCheck);
+        world.after(RETRY_NANOS, this::stop);
       }
     });
   }
 
-  /** Describes why the liveness check has not passed yet, or returns null. */
+  @Override
   public @Nullable String describePendingWork() {
     return recovered && inFlight == 0 ? null : "log.submit of c" + number + " does not succeed";
   }

@@ -16,6 +16,7 @@ import io.quorate.core.session.Nonce;
 import io.quorate.core.session.OpenSessionCommand;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.world.Participant;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.time.Duration;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * A caller of the plain services. It numbers and retries its own commands, one at a time, and sends
  * each attempt through a {@link ProxyClient} for a random replica.
  */
-public final class ProxyCaller {
+public final class ProxyCaller implements Participant {
   private static final String NAME = "proxy";
   private static final int NUMBER = 9_901;
   private static final long THINK_MEAN_NANOS = 100_000_000;
@@ -63,18 +64,18 @@ public final class ProxyCaller {
     this.cluster = cluster;
     this.world = cluster.world();
     this.random = world.random(NAME);
-    this.client = workload.addClient(cluster, NAME, ClientOptions.DEFAULT);
+    this.client = workload.addClient(NAME, ClientOptions.DEFAULT);
     world.after(THINK_MEAN_NANOS, this::tick);
   }
 
-  /** Stops making calls. */
+  @Override
   public void stop() {
     stopped = true;
   }
 
-  /** Returns true if a command has no response yet. */
-  public boolean isBusy() {
-    return busy;
+  @Override
+  public @Nullable String describePendingWork() {
+    return busy ? "a forwarded command got no response" : null;
   }
 
   private void tick() {

@@ -62,8 +62,7 @@ public final class ReadProbe {
 
   /** Describes what this client still waits for, or returns null. */
   public @Nullable String describePendingWork() {
-    String pending =
-        pendingReads.isEmpty() ? watch.describePendingEvent() : "reads never succeeded";
+    String pending = pendingReads.isEmpty() ? watch.describePendingWork() : "reads never succeeded";
     return pending == null ? null : pending + " after starting on " + replica;
   }
 }

@@ -5,6 +5,7 @@ package io.quorate.sim.workload;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.world.Participant;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.time.Duration;
@@ -13,7 +14,7 @@ import java.time.Duration;
  * A client that resubmits the tickets of other clients, before or after those clients get a
  * response. It acts like a standby process that wrongly considers the primary dead.
  */
-final class ResubmittingClient {
+final class ResubmittingClient implements Participant {
   private static final String NAME = "standby";
   private static final long MILLI = 1_000_000;
 
@@ -51,11 +52,13 @@ final class ResubmittingClient {
     world.after(random.logBetween(MILLI, 5_000 * MILLI), () -> resubmit(operation, ticket));
   }
 
-  void stop() {
+  @Override
+  public void stop() {
     stopped = true;
   }
 
-  int inFlight() {
+  @Override
+  public int inFlight() {
     return inFlight;
   }
 

@@ -11,6 +11,7 @@ import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.client.ClientOptions;
+import io.quorate.sim.cluster.SimClients;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
@@ -127,7 +128,7 @@ public final class RollbackClients {
 
     Client(String name) {
       this.name = name;
-      this.log = SimCluster.clientOf(group, name, ClientOptions.DEFAULT);
+      this.log = SimClients.following(group, name, ClientOptions.DEFAULT);
     }
 
     byte[] nextCommand() {
@@ -159,7 +160,7 @@ public final class RollbackClients {
         world.fail(name + " was closed without a rollback");
       }
       world.coverage().hit("client.noticed the rollback");
-      log = SimCluster.clientOf(group, name + "-" + rollbacks, ClientOptions.DEFAULT);
+      log = SimClients.following(group, name + "-" + rollbacks, ClientOptions.DEFAULT);
       rollbacksAtConnect = rollbacks;
       seenIndex = 0;
       session = null;

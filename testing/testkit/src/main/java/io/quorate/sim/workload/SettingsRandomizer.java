@@ -4,6 +4,7 @@ package io.quorate.sim.workload;
 
 import io.quorate.api.NodeId;
 import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.world.Participant;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 
@@ -11,7 +12,7 @@ import io.quorate.sim.world.World;
  * Makes command size limits and access rules differ between replicas in some runs. Most commands
  * still get through, so that these runs keep testing the protocols.
  */
-final class SettingsRandomizer {
+final class SettingsRandomizer implements Participant {
   private static final long MILLI = 1_000_000;
 
   /**
@@ -47,13 +48,15 @@ final class SettingsRandomizer {
     }
   }
 
-  void start() {
+  @Override
+  public void start() {
     if (random.chance(0.5)) {
       revokeLater();
     }
   }
 
-  void stop() {
+  @Override
+  public void stop() {
     stopped = true;
     cluster.settings().grantAll();
   }

@@ -11,8 +11,8 @@ import io.quorate.api.error.Closed;
 import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.api.error.SessionExpired;
 import io.quorate.sim.cluster.SimClientPlatform;
+import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.world.SimRandom;
-import io.quorate.sim.world.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,22 +51,12 @@ final class SimClient extends WorkloadClient {
   private long lastSeen;
 
   SimClient(
-      World world,
-      int number,
-      ReplicatedLog log,
-      SimClientPlatform platform,
-      Ledger ledger,
-      WorkloadOptions options,
-      LoadProfile profile,
-      @Nullable TimerAndEffectChecker effectChecker,
-      @Nullable ResubmittingClient standby) {
-    super(world, number, options, profile);
-
-    this.log = log;
-    this.platform = platform;
-    this.ledger = ledger;
-
-    this.effectChecker = effectChecker;
+      KvWorkload workload, int number, SimCluster cluster, @Nullable ResubmittingClient standby) {
+    super(workload, number);
+    this.log = cluster.client(name, options.client());
+    this.platform = cluster.clientPlatform();
+    this.ledger = workload.ledger();
+    this.effectChecker = workload.effectChecker();
     this.effectRandom = world.random("errands/" + name);
     this.standby = standby;
     this.callRandom = world.random("advanced/" + name);

@@ -10,30 +10,47 @@ import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.LogClient;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.world.Participants;
 import io.quorate.sim.world.World;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The workload of a run: its state machine, its clients and the checks of their responses. */
-public interface SimWorkload {
+public abstract class SimWorkload extends Participants {
 
-  /** Creates the workload for a run. */
-  interface Factory {
-    /** Creates a workload that is not yet connected to a cluster. */
-    SimWorkload create(World world, WorkloadOptions options);
+  protected final World world;
+  protected final WorkloadOptions options;
+  protected final LoadProfile profile;
+  private @Nullable SimCluster cluster;
+
+  protected SimWorkload(World world, WorkloadOptions options, LoadProfile profile) {
+    this.world = world;
+    this.options = options;
+    this.profile = profile;
   }
 
   /** Creates the state machine for one run of a replica. */
-  StateMachine stateMachine(NodeId node);
+  public abstract StateMachine stateMachine(NodeId node);
 
-  /** Connects to the cluster that uses this workload's state machines. */
-  void connect(SimCluster to);
+  /** Connects to the cluster that uses this workload's state machines, and creates the clients. */
+  public final void connect(SimCluster to) {
+    cluster = to;
+    addClients(to);
+  }
+
+  protected abstract void addClients(SimCluster to);
+
+  protected final SimCluster cluster() {
+    return Objects.requireNonNull(cluster, "the workload is not connected");
+  }
 
   /** Returns the properties that may change during the run. */
-  LoadProfile profile();
+  public final LoadProfile profile() {
+    return profile;
+  }
 
   /**
    * Generates a command for an additional client, and checks its outcome.
@@ -41,80 +58,47 @@ public interface SimWorkload {
    * @param client a number that no other client has
    * @param via submits the command so that it is applied at most once
    */
-  CompletableFuture<Receipt> submit(int client, Function<byte[], CompletableFuture<Receipt>> via);
+  public abstract CompletableFuture<Receipt> submit(
+      int client, Function<byte[], CompletableFuture<Receipt>> via);
 
   /** Generates a query for an additional client and checks its result, or does nothing. */
-  default void read(
+  public void read(
       int client, ReadConsistency consistency, Function<byte[], CompletableFuture<Receipt>> via) {}
 
   /** Creates an additional client. The supplier returns another one after it was restarted. */
-  default Supplier<LogClient> addClient(SimCluster cluster, String name, ClientOptions options) {
-    LogClient client = cluster.client(name, options);
+  public Supplier<LogClient> addClient(String name, ClientOptions clientOptions) {
+    LogClient client = cluster().client(name, clientOptions);
     return () -> client;
   }
 
-  /** Sets which machines start with code that returns other results for the same state. */
-  default void rewordResults(Predicate<NodeId> atStart) {
-    throw new IllegalArgumentException(
-        "the feature \"reworded\" needs the simulator's own state machine. Remove it");
-  }
-
   /** Adds a client that watches and checks all events. Call this before {@link #start}. */
-  void addWatch();
+  public abstract void addWatch();
 
-  /** Starts issuing calls. */
-  void start();
+  /** Runs the fault phase, if the workload blocks in virtual time. It then calls the argument. */
+  public void drive(Runnable endFaults) {}
 
-  /** Stops issuing new calls. */
-  void stop();
-
-  /** Checks liveness by having every client submit a command until it is acknowledged. */
-  void startLivenessCheck();
-
-  /** Returns true if every client's command was acknowledged after {@link #startLivenessCheck}. */
-  boolean hasRecovered();
-
-  /** Returns the number of pending calls. */
-  int inFlight();
-
-  /**
-   * Describes work still pending after all faults are healed, excluding client calls. Returns null
-   * if there is none.
-   */
-  default @Nullable String describePendingWork() {
+  /** Describes a timer that is overdue at the given consensus time, or returns null. */
+  public @Nullable String describeOverdueTimer(long timeNanos) {
     return null;
   }
 
-  /**
-   * Describes a timer that is overdue at the given consensus time, or returns null if there is
-   * none.
-   */
-  default @Nullable String describeOverdueTimer(long timeNanos) {
-    return null;
-  }
-
-  /**
-   * Returns the index of the last command that changed a replica's state, or -1 if it is not live.
-   */
-  long stateIndex(SimNode node);
+  /** Returns the index of the last command that changed a replica's state, or -1 if it is down. */
+  public abstract long stateIndex(SimNode node);
 
   /** Returns a hash of a live replica's state. */
-  long stateDigest(SimNode node);
-
-  /** Checks the whole history, and fails the run on a violation. */
-  void checkAll();
-
-  /** Returns true if a check reached its limits without a verdict. */
-  default boolean undecided() {
-    return false;
-  }
-
-  /** Returns the number of operations invoked. */
-  long called();
-
-  /** Returns the number of operations that completed with a result. */
-  long completed();
+  public abstract long stateDigest(SimNode node);
 
   /** Returns the number of distinct commands applied. */
-  long applied();
+  public abstract long applied();
+
+  /** Returns the number of operations invoked. */
+  public abstract long called();
+
+  /** Returns the number of operations that completed with a result. */
+  public abstract long completed();
+
+  /** Returns true if a check reached its limits without a verdict. */
+  public boolean undecided() {
+    return false;
+  }
 }

@@ -10,6 +10,7 @@ import io.quorate.core.client.LogClient;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.workload.KvClient.Pending;
+import io.quorate.sim.world.Participant;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.time.Duration;
@@ -23,7 +24,7 @@ import java.util.TreeMap;
  * election, the client pinned to the new leader writes a value, and the other clients then read it.
  * A deposed leader must not return the old value.
  */
-final class StaleReadWorkload {
+final class StaleReadWorkload implements Participant {
   private static final ClientOptions CLIENT_OPTIONS =
       new ClientOptions(
           Duration.ofSeconds(3),
@@ -69,13 +70,15 @@ final class StaleReadWorkload {
     this.keys = keys;
   }
 
-  void start() {
+  @Override
+  public void start() {
     cluster.oracle().onTakeover(node -> world.after(1, () -> onNewLeader(node)));
     cluster.onHoldUp(this::onResponsesDelayed);
   }
 
   /** Stops issuing new calls, and closes the clients when the pending calls have completed. */
-  void stop() {
+  @Override
+  public void stop() {
     stopped = true;
     if (inFlight() > 0) {
       world.after(WRITE_TIMEOUT_NANOS, this::stop);
@@ -85,8 +88,8 @@ final class StaleReadWorkload {
     }
   }
 
-  /** Returns the number of pending calls. */
-  int inFlight() {
+  @Override
+  public int inFlight() {
     open.removeIf(Pending::isDone);
     return open.size();
   }

@@ -14,6 +14,7 @@ import io.quorate.sim.oracle.Oracle;
 import io.quorate.sim.outside.Receiver;
 import io.quorate.sim.workload.EffectChain.CommandSource;
 import io.quorate.sim.workload.EffectChain.Request;
+import io.quorate.sim.world.Participant;
 import io.quorate.sim.world.World;
 import java.util.HashMap;
 import java.util.Map;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * replica fires a timer, attempts an effect or records an effect's outcome when the model does not
  * allow it.
  */
-public final class TimerAndEffectChecker implements Receiver.Watcher {
+public final class TimerAndEffectChecker implements Receiver.Watcher, Participant {
   /**
    * The maximum number of pending effects. The limit ensures that all effects can complete in
    * bounded time at the end of the run.
@@ -254,8 +255,8 @@ public final class TimerAndEffectChecker implements Receiver.Watcher {
     }
   }
 
-  /** Describes an effect that is still pending, or returns null if there is none. */
-  public @Nullable String describePendingEffect() {
+  @Override
+  public @Nullable String describePendingWork() {
     if (waiting == 0) {
       return null;
     }

@@ -7,6 +7,7 @@ import io.quorate.api.error.EventsGone;
 import io.quorate.api.watch.Event;
 import io.quorate.api.watch.Watch;
 import io.quorate.core.events.EventRetentionConfig;
+import io.quorate.sim.world.Participant;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.time.Duration;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * the log, in order. If events are durable, it also checks that no event within the retention limit
  * is reported as gone. It polls, because nothing may block in the simulator.
  */
-public final class WatchClient {
+public final class WatchClient implements Participant {
   private static final long POLL_MEAN_NANOS = 50_000_000;
 
   /**
@@ -61,7 +62,7 @@ public final class WatchClient {
     this.watch = log.watch(index);
   }
 
-  /** Starts polling. */
+  @Override
   public void start() {
     world.after(1_000 + random.exponential(POLL_MEAN_NANOS), this::poll);
   }
@@ -73,14 +74,13 @@ public final class WatchClient {
   }
 
   /** Stops this client once it has received all events published so far. */
+  @Override
   public void stop() {
     targetIndex = Math.min(targetIndex, events.lastIndex());
   }
 
-  /**
-   * Describes the event that this client is still waiting for, or returns null if there is none.
-   */
-  public @Nullable String describePendingEvent() {
+  @Override
+  public @Nullable String describePendingWork() {
     Event next = events.firstFrom(index, ordinal);
     return next == null || next.index() > targetIndex
         ? null
@@ -106,7 +106,7 @@ public final class WatchClient {
       ordinal = 0;
       reopen();
     }
-    if (targetIndex != Long.MAX_VALUE && describePendingEvent() == null) {
+    if (targetIndex != Long.MAX_VALUE && describePendingWork() == null) {
       watch.close();
       return;
     }

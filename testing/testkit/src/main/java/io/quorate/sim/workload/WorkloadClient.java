@@ -8,6 +8,7 @@ import io.quorate.api.SessionOptions;
 import io.quorate.api.SessionOptions.Order;
 import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.ConsensusException.Outcome;
+import io.quorate.sim.world.Participant;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.util.Objects;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @hidden
  */
-public abstract class WorkloadClient {
+public abstract class WorkloadClient implements Participant {
   private static final long OPEN_RETRY_NANOS = 20_000_000;
 
   protected final World world;
@@ -41,11 +42,11 @@ public abstract class WorkloadClient {
   private boolean recovered;
   private int inFlight;
 
-  protected WorkloadClient(World world, int number, WorkloadOptions options, LoadProfile profile) {
-    this.world = world;
+  protected WorkloadClient(SimWorkload workload, int number) {
     this.number = number;
-    this.options = options;
-    this.profile = profile;
+    world = workload.world;
+    options = workload.options;
+    profile = workload.profile;
     name = "c" + number;
     random = world.random("workload/" + name);
   }
@@ -63,28 +64,29 @@ public abstract class WorkloadClient {
   /** Called when a session was opened by a request from the given time. */
   protected void onOpened(Session opened, Order order, long calledNanos) {}
 
+  @Override
   public final void start() {
     world.after(1_000 + random.exponential(options.thinkMeanNanos()), this::sendNextCall);
   }
 
-  /** Stops making new calls. */
+  @Override
   public void stop() {
     stopped = true;
   }
 
-  /** Checks liveness by submitting commands until one is acknowledged. */
+  @Override
   public final void startLivenessCheck() {
     checkingLiveness = true;
     recovered = false;
     sendNextCall();
   }
 
-  /** Returns true if {@link #startLivenessCheck} has succeeded. */
+  @Override
   public final boolean hasRecovered() {
     return recovered;
   }
 
-  /** Returns the number of pending calls. */
+  @Override
   public final int inFlight() {
     return inFlight;
   }

@@ -19,16 +19,6 @@ public final class CrashSwitch {
     }
   }
 
-  /** Returns true if a crash is scheduled and has not happened yet. */
-  public boolean armed() {
-    return callsLeft != OFF;
-  }
-
-  /** Returns true if the next call crashes the replica. */
-  public boolean cutsNextCall() {
-    return callsLeft == 1;
-  }
-
   /** Marks the replica as crashed, so that every further call throws. */
   public void kill() {
     dead = true;

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,11 +19,6 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is not thread-safe. The first failure ends the run.
  */
 public final class World {
-  /** The code to run when an event is due. */
-  public interface Action {
-    /** Runs at the event's time. */
-    void run();
-  }
 
   /** Observes trace lines. */
   public interface Listener {
@@ -34,9 +30,9 @@ public final class World {
   public static final class Timer implements Comparable<Timer> {
     private final long nanos;
     private final long sequence;
-    private @Nullable Action action;
+    private @Nullable Runnable action;
 
-    Timer(long nanos, long sequence, Action action) {
+    Timer(long nanos, long sequence, Runnable action) {
       this.nanos = nanos;
       this.sequence = sequence;
       this.action = action;
@@ -75,7 +71,6 @@ public final class World {
   private long events;
   private int compactAtSize;
   private @Nullable String failure;
-  private @Nullable Listener listener;
 
   /**
    * Creates a simulation at time 0 with no events.
@@ -115,7 +110,7 @@ public final class World {
   }
 
   /** Schedules an event. A time in the past is treated as the current time. */
-  public Timer at(long nanos, Action action) {
+  public Timer at(long nanos, Runnable action) {
     Timer timer = new Timer(Math.max(nanos, now), sequence++, action);
     (timer.nanos - now < SOON_NANOS ? soon : later).add(timer);
     if (later.size() > compactAtSize) {
@@ -133,23 +128,46 @@ public final class World {
   }
 
   /** Schedules an event after a delay. */
-  public Timer after(long delayNanos, Action action) {
+  public Timer after(long delayNanos, Runnable action) {
     return at(now + delayNanos, action);
   }
 
-  /** Adds a line to the trace at the current time. */
+  /** Runs an action after each of the delays, until a condition holds at the end of one. */
+  public void repeatUntil(BooleanSupplier ended, LongSupplier delayNanos, Runnable action) {
+    after(
+        delayNanos.getAsLong(),
+        () -> {
+          if (!ended.getAsBoolean()) {
+            action.run();
+            repeatUntil(ended, delayNanos, action);
+          }
+        });
+  }
+
+  /** Runs an action periodically, for the rest of the run. */
+  public void every(long periodNanos, Runnable action) {
+    repeatUntil(() -> false, () -> periodNanos, action);
+  }
+
+  /** Adds a fault that belongs to no single machine to the trace. */
+  public void traceFault(String what) {
+    trace(TraceKind.FAULT, "world", what, 0);
+  }
+
+  /** Adds a line to the trace. Its hash includes {@code digest} instead of the description. */
+  public void trace(TraceKind kind, String at, Object what, long digest) {
+    trace(kind, at, null, what, digest);
+  }
+
+  /** Adds a line about a message to the trace. */
   public void trace(TraceKind kind, String at, @Nullable String peer, Object what, long digest) {
     trace.add(now, kind, at, peer, what, digest);
-    Listener one = listener;
-    if (one != null) {
-      one.onTrace(kind, at, what);
-    }
     for (int i = 0; i < subscribers.size(); i++) {
       subscribers.get(i).onTrace(kind, at, what);
     }
   }
 
-  /** Adds a listener without replacing any other. */
+  /** Adds a listener. */
   public void subscribe(Listener subscriber) {
     subscribers.add(subscriber);
   }
@@ -157,11 +175,6 @@ public final class World {
   /** Removes a listener that {@link #subscribe} added. Must not be called by a listener. */
   public void unsubscribe(Listener subscriber) {
     subscribers.remove(subscriber);
-  }
-
-  /** Sets the primary trace listener, replacing the previous one. */
-  public void listen(Listener other) {
-    listener = other;
   }
 
   /** Fails the run. Only the first failure is kept. */
@@ -182,7 +195,7 @@ public final class World {
   private void fail(Violation violation) {
     if (failure == null) {
       failure = violation.message();
-      trace(TraceKind.VIOLATION, "world", null, violation, 0);
+      trace(TraceKind.VIOLATION, "world", violation, 0);
     }
   }
 
@@ -197,7 +210,7 @@ public final class World {
     if (timer == null) {
       return false;
     }
-    Action action = Objects.requireNonNull(timer.action);
+    Runnable action = Objects.requireNonNull(timer.action);
     now = timer.nanos;
     timer.action = null;
     events++;

@@ -17,7 +17,6 @@ import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.protocol.ObjectResult.Absent;
 import io.quorate.core.protocol.ObjectResult.Conflict;
 import io.quorate.core.protocol.ObjectResult.PreconditionFailed;
-import io.quorate.core.protocol.ObjectResult.Refused;
 import io.quorate.core.protocol.ObjectResult.Stored;
 import io.quorate.core.protocol.ObjectResult.Throttled;
 import io.quorate.core.protocol.ObjectResult.Unclear;
@@ -39,8 +38,8 @@ final class SimObjectStoreTest {
   private static final NodeId N1 = NodeId.of("n1");
 
   private final World world = new World(7, 1_000_000, new TraceLog(false));
-  private SimBucket bucket = new SimBucket(world, StoreOptions.CALM);
-  private SimObjectStore store = bucket.open(N1, 1, new CrashSwitch());
+  private final SimBucket bucket = new SimBucket(world, StoreOptions.CALM);
+  private final SimObjectStore store = bucket.open(N1, 1, new CrashSwitch());
 
   private static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
@@ -96,20 +95,6 @@ final class SimObjectStoreTest {
   }
 
   @Test
-  void countsRequestsAndTracksAWriteUntilItIsExecutedOrAbandoned() {
-    sendAndWait(new Put("executed", bytes("a")));
-    assertThat(bucket.writeUnderWay("executed")).isFalse();
-
-    bucket.holdNext(request -> true);
-    send(new Put("held", bytes("b")));
-    run(TIMEOUT / 2);
-    assertThat(bucket.writeUnderWay("held")).isTrue();
-    run(TIMEOUT);
-    assertThat(bucket.writeUnderWay("held")).isFalse();
-    assertThat(bucket.requests()).isEqualTo(2);
-  }
-
-  @Test
   void heldWriteHasNoEffectUntilReleased() {
     Hold hold = bucket.holdNext(request -> request.word().equals("create"));
     List<ObjectResult> held = send(new Create("slot", bytes("data")));
@@ -121,28 +106,19 @@ final class SimObjectStoreTest {
   }
 
   @Test
-  void heldRequestsCanExecuteOrFailWithUnknownOutcome() {
-    Hold executed = bucket.holdNext(request -> request.key().equals("one"));
-    Hold failed = bucket.holdNext(request -> request.key().equals("two"));
-    Hold silent = bucket.holdNext(request -> request.key().equals("three"));
-    Hold dropped = bucket.holdNext(request -> request.key().equals("four"));
+  void heldRequestsCanExecuteOrVanishWithUnknownOutcome() {
+    Hold silent = bucket.holdNext(request -> request.key().equals("one"));
+    Hold dropped = bucket.holdNext(request -> request.key().equals("two"));
     List<ObjectResult> one = send(new Create("one", bytes("1")));
     List<ObjectResult> two = send(new Create("two", bytes("2")));
-    List<ObjectResult> three = send(new Create("three", bytes("3")));
-    List<ObjectResult> four = send(new Create("four", bytes("4")));
-    executed.releaseWithError();
-    failed.fail();
     silent.releaseSilently();
     dropped.drop();
+    assertThat(one).isEmpty();
+    run(2 * SECOND);
     assertThat(one).singleElement().isInstanceOf(Unclear.class);
     assertThat(two).singleElement().isInstanceOf(Unclear.class);
-    assertThat(three).isEmpty();
-    run(2 * SECOND);
-    assertThat(three).singleElement().isInstanceOf(Unclear.class);
-    assertThat(four).singleElement().isInstanceOf(Unclear.class);
-    assertThat(
-            List.of(readObject("one"), readObject("two"), readObject("three"), readObject("four")))
-        .containsExactly("1", "nothing", "3", "nothing");
+    assertThat(List.of(readObject("one"), readObject("two"))).containsExactly("1", "nothing");
+    assertThat(bucket.requests()).isEqualTo(2);
   }
 
   @Test
@@ -215,13 +191,6 @@ final class SimObjectStoreTest {
     assertThat(other).containsExactly(new Absent());
     bucket.faults().repair(N1);
     assertThat(sendAndWait(new Get("nothing", null))).isEqualTo(new Absent());
-  }
-
-  @Test
-  void missingKeyMayReturn403() {
-    bucket = new SimBucket(world, StoreOptions.CALM.hidingAbsence());
-    store = bucket.open(N1, 1, new CrashSwitch());
-    assertThat(sendAndWait(new Get("nothing", null))).isInstanceOf(Refused.class);
   }
 
   @Test
