@@ -188,8 +188,8 @@ final class RandomSimulationPlanGenerator {
     StorageModel storageModel = StorageModel.of(base);
     return generate(seed, timeNanos, storageModel.faults(base), storageModel, 0, true, false);
   }
-  /** Checks that a plan's {@code base} names only known fault families. */
 
+  /** Checks that a plan's {@code base} names only known fault families. */
   static void checkNames(String base) {
     StorageModel storageModel = StorageModel.of(base);
     checkFaults(storageModel.faults(base), storageModel);

@@ -18,6 +18,7 @@ import io.quorate.core.identity.DirectoryTools;
 import io.quorate.core.identity.Tombstone;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.RemoteLogManager;
+import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.sim.cluster.BackendSwitchStep;
@@ -439,12 +440,14 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
     for (SimNode member : members().stream().filter(declaredCopies::contains).toList()) {
       requireNoOriginal(member + " dials", member.location().known().values());
       var sink =
-          new ResultSink(view ->
-              requireNoOriginal(
-                  member + " sends clients to",
-                  GroupView.decode(view).configuration().members().stream()
-                      .map(Member::address)
-                      .toList()));
+          ReplyUtils.sink(
+              view ->
+                  requireNoOriginal(
+                      member + " sends clients to",
+                      GroupView.decode(view).configuration().members().stream()
+                          .map(Member::address)
+                          .toList()),
+              _ -> {});
       member.ask(gateway -> gateway.ask(Gateway.Subject.MEMBERS, new byte[0], sink, 0));
     }
   }

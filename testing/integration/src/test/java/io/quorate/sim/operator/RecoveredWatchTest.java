@@ -11,6 +11,7 @@ import io.quorate.api.watch.Watch;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.LogClient;
 import io.quorate.core.log.CommandKind;
+import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.port.SubmitRequest;
 import io.quorate.sim.cluster.SimClients;
 import io.quorate.sim.cluster.SimNode;
@@ -45,7 +46,7 @@ final class RecoveredWatchTest extends OperatorFixture {
     for (int i = 0; i < 100; i++) {
       byte[] command = WriteList.encode("lost" + i + ",");
       var request = SubmitRequest.of(CommandKind.PLAIN, command);
-      survivor.send(gateway -> gateway.submit(request, new ResultSink(_ -> {}), 0));
+      survivor.send(gateway -> gateway.submit(request, ReplyUtils.sink(_ -> {}, _ -> {}), 0));
     }
     String shared = Replicas.writes(survivor);
     poll(watch, 8);

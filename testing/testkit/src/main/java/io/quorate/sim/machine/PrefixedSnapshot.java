@@ -2,8 +2,8 @@
 
 package io.quorate.sim.machine;
 
-import java.io.IOException;
 import io.quorate.api.statemachine.SnapshotSource;
+import java.io.IOException;
 import java.io.OutputStream;
 
 /**

@@ -10,6 +10,7 @@ import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.sim.clock.SimClock;
 import io.quorate.sim.trace.TraceKind;
+import io.quorate.sim.trace.TraceLine;
 import io.quorate.sim.world.CrashSwitch;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
@@ -149,7 +150,7 @@ public final class SimBucket {
     if (sent.mutates()) {
       writesInFlight.merge(sent.key(), 1, Integer::sum);
     }
-    world.trace(TraceKind.STORE, node.value(), new RequestDescription(sent, "", null), sent.id());
+    world.trace(TraceKind.STORE, node.value(), TraceLine.lazy(() -> describe(sent)), sent.id());
     runCheck(() -> invariants.forEach(invariant -> invariant.onSent(sent)));
     return sent;
   }
@@ -180,25 +181,14 @@ public final class SimBucket {
     }
     Execution done = new Execution(sent, before, objects.get(sent.key()), result);
     count(done, late);
+    String lost = sent.isResponseDropped() || late ? ", response to " + sent.node() + " lost" : "";
     world.trace(
-        TraceKind.STORE, "store", sent.node().value(), describeExecution(sent, result), sent.id());
+        TraceKind.STORE, "store", sent.node().value(), describe(sent, result, lost), sent.id());
     runCheck(() -> {
       sent.execute();
       invariants.forEach(invariant -> invariant.onExecuted(done));
     });
     return result;
-  }
-
-  private Object describeExecution(SimRequest sent, ObjectResult result) {
-    RequestDescription shown = new RequestDescription(sent, " -> ", result);
-    return sent.isResponseDropped() || sent.answered()
-        ? new Object() {
-          @Override
-          public String toString() {
-            return shown + ", response to " + sent.node() + " lost";
-          }
-        }
-        : shown;
   }
 
   /** Executes a request, and responds if the sender is still waiting. */
@@ -210,12 +200,7 @@ public final class SimBucket {
   void respond(SimRequest sent, ObjectResult result) {
     removeFromInFlight(sent);
     if (sent.tryMarkResponded()) {
-      world.trace(
-          TraceKind.STORE,
-          sent.node().value(),
-          "store",
-          new RequestDescription(sent, " -> ", result),
-          0);
+      world.trace(TraceKind.STORE, sent.node().value(), "store", describe(sent, result, ""), 0);
       sent.notifyListener(result);
     }
   }
@@ -336,36 +321,15 @@ public final class SimBucket {
     }
   }
 
-  /** A lazily formatted trace line. */
-  private final class RequestDescription {
-    private final SimRequest request;
-    private final String link;
-    private final @Nullable ObjectResult result;
+  private Object describe(SimRequest request, ObjectResult result, String suffix) {
+    return TraceLine.lazy(
+        () -> describe(request) + " -> " + describeResult(request.key(), result) + suffix);
+  }
 
-    RequestDescription(SimRequest request, String link, @Nullable ObjectResult result) {
-      this.request = request;
-      this.link = link;
-      this.result = result;
-    }
-
-    @Override
-    public String toString() {
-      String key = request.key();
-      StringBuilder text = new StringBuilder();
-      text.append('#').append(request.id()).append(' ').append(request.word()).append(' ');
-      text.append(abbreviateKey(key));
-      byte[] bytes = request.bytes();
-      if (bytes.length > 0) {
-        text.append(" (").append(describeObject(key, bytes)).append(')');
-      }
-      text.append(link);
-      if (result instanceof ObjectResult.Found found) {
-        text.append(describeObject(key, found.bytes()));
-      } else if (result != null) {
-        text.append(describeResult(result));
-      }
-      return text.toString();
-    }
+  private String describe(SimRequest request) {
+    String text = "#" + request.id() + " " + request.word() + " " + abbreviateKey(request.key());
+    byte[] bytes = request.bytes();
+    return bytes.length == 0 ? text : text + " (" + describeObject(request.key(), bytes) + ")";
   }
 
   private String describeObject(String key, byte[] bytes) {
@@ -387,11 +351,11 @@ public final class SimBucket {
     return text.toString();
   }
 
-  private static String describeResult(ObjectResult result) {
+  private String describeResult(String key, ObjectResult result) {
     return switch (result) {
       case ObjectResult.Stored stored -> "200";
       case ObjectResult.Deleted deleted -> "204";
-      case ObjectResult.Found found -> "200";
+      case ObjectResult.Found found -> describeObject(key, found.bytes());
       case ObjectResult.Unchanged unchanged -> "304";
       case ObjectResult.Absent absent -> "404";
       case ObjectResult.PreconditionFailed failed -> "412";

@@ -23,6 +23,7 @@ import io.quorate.core.group.Part;
 import io.quorate.core.identity.Membership;
 import io.quorate.core.lifecycle.StartRefusedException;
 import io.quorate.core.port.Gateway;
+import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.runtime.switching.BackendSwitchCheckResponse;
 import io.quorate.core.runtime.switching.BackendSwitchRequest;
@@ -369,11 +370,12 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
   private static void ask(
       SimNode machine, BackendSwitchRequest request, Consumer<byte[]> onResult) {
     machine.send(gateway ->
-        gateway.ask(Gateway.Subject.SWITCH, request.encode(), new ResultSink(onResult), 0));
+        gateway.ask(
+            Gateway.Subject.SWITCH, request.encode(), ReplyUtils.sink(onResult, _ -> {}), 0));
   }
 
   static void send(SimNode machine, AdminCommand command) {
-    machine.send(gateway -> gateway.admin(command, new ResultSink(_ -> {}), 0));
+    machine.send(gateway -> gateway.admin(command, ReplyUtils.sink(_ -> {}, _ -> {}), 0));
   }
 
   private static boolean isAnnounced(MemberChange change, Configuration members) {

@@ -13,6 +13,7 @@ import io.quorate.api.Role;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.identity.Membership;
 import io.quorate.core.log.CommandKind;
+import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.sim.cluster.NodeLocation;
@@ -195,8 +196,8 @@ final class HistoryChecker {
       write();
     }
   }
-  /** Sends one write to each replica that considers itself a leader. */
 
+  /** Sends one write to each replica that considers itself a leader. */
   private void write() {
     for (SimNode leader : fleet.machines(machine -> hasRole(machine, Role.LEADER))) {
       world.coverage().hit(OperatorRun.WRITES);
@@ -205,7 +206,8 @@ final class HistoryChecker {
       String write =
           first ? marker(inventory.history) : world.coverage().count(OperatorRun.WRITES) + ",";
       byte[] command = WriteList.encode(write);
-      var sink = new ResultSink(state -> onAcknowledged(leader, WriteList.stateIn(state)));
+      var sink =
+          ReplyUtils.sink(state -> onAcknowledged(leader, WriteList.stateIn(state)), _ -> {});
       leader.send(gateway -> gateway.submit(SubmitRequest.of(CommandKind.PLAIN, command), sink, 0));
     }
   }

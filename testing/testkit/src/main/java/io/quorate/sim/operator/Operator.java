@@ -3,6 +3,7 @@
 package io.quorate.sim.operator;
 
 import static io.quorate.sim.operator.Replicas.address;
+
 import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.port.Backend;

@@ -3,6 +3,7 @@
 package io.quorate.sim.operator;
 
 import io.quorate.api.ReadConsistency;
+import io.quorate.core.port.ReplyUtils;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.world.World;
 import java.util.function.Consumer;
@@ -49,7 +50,7 @@ final class ReadChecker {
 
   /** Reads on an intact member, which may be a follower or a deposed leader. */
   void readOn(SimNode member) {
-    var sink = new ResultSink(begin(member.toString(), member.isRolledBack()));
+    var sink = ReplyUtils.sink(begin(member.toString(), member.isRolledBack()), _ -> {});
     member.send(
         gateway -> gateway.read(ReadConsistency.LINEARIZABLE, WriteList.encode(""), sink, 0));
   }

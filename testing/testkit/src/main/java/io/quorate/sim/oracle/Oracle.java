@@ -19,6 +19,7 @@ import io.quorate.core.outbox.Settlement;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.trace.TraceKind;
+import io.quorate.sim.trace.TraceLine;
 import io.quorate.sim.world.Violation;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
@@ -508,7 +509,8 @@ public final class Oracle {
 
   /** Checks that a durable write discards no committed entry. */
   public void onDurable(NodeId node, DurableWrite write, List<Entry> discarded) {
-    world.trace(TraceKind.PERSIST, node.value(), describe(write), write.token());
+    world.trace(
+        TraceKind.PERSIST, node.value(), TraceLine.lazy(() -> describe(write)), write.token());
     LogBase base = write.base();
     boolean conflict = false;
     for (Entry entry : discarded) {
@@ -619,33 +621,28 @@ public final class Oracle {
     return describers.isEmpty() ? null : describers.getFirst().describe(hardState);
   }
 
-  private Object describe(DurableWrite write) {
-    return new Object() {
-      @Override
-      public String toString() {
-        List<String> parts = new ArrayList<>();
-        byte[] hardState = write.hardState();
-        if (hardState != null) {
-          parts.add(Objects.requireNonNullElse(describeHardState(hardState), "hard state"));
-        }
-        if (!write.repair().isEmpty()) {
-          int more = write.repair().size() - 1;
-          parts.add("repair " + write.repair().getFirst().slot() + " and " + more + " more");
-        }
-        if (write.truncateFrom() > 0) {
-          parts.add("truncate from " + write.truncateFrom());
-        }
-        if (write.base() != null) {
-          parts.add("base " + write.base().slot());
-        }
-        if (!write.append().isEmpty()) {
-          long first = write.append().getFirst().slot();
-          parts.add("append " + first + ".." + write.append().getLast().slot());
-        }
-        return write.isNote()
-            ? "commit marker (not synced): committed through " + write.committed()
-            : String.join("; ", parts);
-      }
-    };
+  private String describe(DurableWrite write) {
+    List<String> parts = new ArrayList<>();
+    byte[] hardState = write.hardState();
+    if (hardState != null) {
+      parts.add(Objects.requireNonNullElse(describeHardState(hardState), "hard state"));
+    }
+    if (!write.repair().isEmpty()) {
+      int more = write.repair().size() - 1;
+      parts.add("repair " + write.repair().getFirst().slot() + " and " + more + " more");
+    }
+    if (write.truncateFrom() > 0) {
+      parts.add("truncate from " + write.truncateFrom());
+    }
+    if (write.base() != null) {
+      parts.add("base " + write.base().slot());
+    }
+    if (!write.append().isEmpty()) {
+      long first = write.append().getFirst().slot();
+      parts.add("append " + first + ".." + write.append().getLast().slot());
+    }
+    return write.isNote()
+        ? "commit marker (not synced): committed through " + write.committed()
+        : String.join("; ", parts);
   }
 }

@@ -3,6 +3,7 @@
 package io.quorate.sim.trace;
 
 import java.util.Locale;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,16 @@ public record TraceLine(
       line.append(' ');
     }
     return line.append("  ").append(kind.word()).append("  ").append(what).toString();
+  }
+
+  /** Returns a description that is formatted only if the line is shown. */
+  public static Object lazy(Supplier<String> text) {
+    return new Object() {
+      @Override
+      public String toString() {
+        return text.get();
+      }
+    };
   }
 
   /** Formats virtual time as seconds with six decimal places. */

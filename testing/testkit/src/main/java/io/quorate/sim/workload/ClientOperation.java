@@ -123,17 +123,7 @@ final class ClientOperation {
     };
   }
 
-  /** Returns a lazily formatted description of the request, without its outcome. */
-  Object lazyDescription() {
-    return new Object() {
-      @Override
-      public String toString() {
-        return describeRequest();
-      }
-    };
-  }
-
-  private String describeRequest() {
+  String describeRequest() {
     KvCommand written = command;
     String what =
         written == null

@@ -13,6 +13,7 @@ import io.quorate.sim.check.Models;
 import io.quorate.sim.check.Verdict;
 import io.quorate.sim.oracle.Oracle;
 import io.quorate.sim.trace.TraceKind;
+import io.quorate.sim.trace.TraceLine;
 import io.quorate.sim.workload.KvCommand.Op;
 import io.quorate.sim.world.World;
 import java.time.Duration;
@@ -135,7 +136,8 @@ public final class Ledger {
       int client = (int) (operation.id >>> 32);
       operation.historyId = history.call(client, call, world.now());
     }
-    world.trace(TraceKind.CALL, operation.client, operation.lazyDescription(), operation.id);
+    world.trace(
+        TraceKind.CALL, operation.client, TraceLine.lazy(operation::describeRequest), operation.id);
     return operation;
   }
 
