@@ -31,7 +31,7 @@ public final class CollectionsFuzzer {
     StringBuilder log = new StringBuilder();
     for (int i = 0; i < 60; i++) {
       long key = next(24);
-      int what = next(22);
+      int what = next(25);
       String out =
           switch (what) {
             case 0, 1, 2, 3, 4, 5 -> "put " + map.put(key, (long) i);
@@ -71,6 +71,13 @@ public final class CollectionsFuzzer {
               }
               yield "iterator";
             }
+            case 21 -> "down tail " + map.tailMap(key, false).descendingMap().values();
+            case 22 ->
+                "copy "
+                    + new TreeMap<>(map)
+                    + new ArrayList<>(map.subMap(key, true, key + 5, true).values());
+            case 23 ->
+                "range removeIf " + map.subMap(key, key + 9).keySet().removeIf(v -> v % 3 == 0);
             default -> {
               NavigableMap<Long, Long> tail = map.tailMap(key, false);
               yield "merge "
@@ -107,7 +114,7 @@ public final class CollectionsFuzzer {
             case 8 -> "sets " + set.headSet(key) + set.tailSet(key) + set.descendingSet();
             case 9 -> "poll " + set.pollFirst() + set.pollLast();
             case 10 -> "removeIf " + set.removeIf(v -> v % 4 == 0);
-            default -> "sub " + set.subSet(key, true, key + 4, true);
+            default -> "sub " + set.tailSet(key, true).headSet(key + 4, true);
           };
       log.append(key).append(' ').append(out).append(" -> ").append(set).append('\n');
     }

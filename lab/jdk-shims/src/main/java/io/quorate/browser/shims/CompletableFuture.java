@@ -7,6 +7,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,39 +118,48 @@ public class CompletableFuture<T> implements Future<T> {
   }
 
   /** Wraps a failure in a {@link CompletionException}, unless it is one already. */
-  private static Throwable wrap(Throwable cause) {
-    return cause instanceof CompletionException ? cause : new CompletionException(cause);
+  private static CompletionException wrap(Throwable cause) {
+    return cause instanceof CompletionException known ? known : new CompletionException(cause);
   }
 
-  /** Runs an action on completion, and returns a stage with the same outcome. */
-  public CompletableFuture<T> whenComplete(BiConsumer<@Nullable T, @Nullable Throwable> action) {
-    CompletableFuture<T> next = new CompletableFuture<>();
-    addCompletion(() -> {
-      Throwable cause = failure;
-      try {
-        action.accept(value, cause);
-      } catch (RuntimeException | Error bug) {
-        cause = cause == null ? bug : cause;
-      }
-      next.tryComplete(cause == null ? value : null, cause == null ? null : wrap(cause));
-      return next;
-    });
-    return next;
-  }
-
-  /** Returns a stage that applies a function to this stage's result or failure. */
-  public <U> CompletableFuture<U> handle(
-      BiFunction<@Nullable T, @Nullable Throwable, ? extends @Nullable U> function) {
+  /** Returns a stage that completes with the supplier's result when this one is complete. */
+  private <U> CompletableFuture<U> then(Supplier<? extends @Nullable U> result) {
     CompletableFuture<U> next = new CompletableFuture<>();
     addCompletion(() -> {
       try {
-        next.tryComplete(function.apply(value, failure), null);
+        next.tryComplete(result.get(), null);
       } catch (RuntimeException | Error bug) {
         next.tryComplete(null, wrap(bug));
       }
       return next;
     });
     return next;
+  }
+
+  /** Returns the result of this complete stage, or throws its wrapped failure. */
+  private @Nullable T result() {
+    if (failure != null) {
+      throw wrap(failure);
+    }
+    return value;
+  }
+
+  /** Runs an action on completion, and returns a stage with the same outcome. */
+  public CompletableFuture<T> whenComplete(BiConsumer<@Nullable T, @Nullable Throwable> action) {
+    return then(() -> {
+      try {
+        action.accept(value, failure);
+      } catch (RuntimeException | Error bug) {
+        throw wrap(failure == null ? bug : failure);
+      }
+      return result();
+    });
+  }
+
+  /** Returns a stage that applies a function to this stage's result or failure. */
+  public <U> CompletableFuture<U> handle(
+      BiFunction<@Nullable T, @Nullable Throwable, ? extends @Nullable U> function) {
+    return then(() -> function.apply(value, failure));
   }
 
   /** Returns a stage that maps a failure to a fallback value. */
@@ -159,21 +169,7 @@ public class CompletableFuture<T> implements Future<T> {
 
   /** Returns a stage that applies a function to this stage's result. */
   public <U> CompletableFuture<U> thenApply(Function<@Nullable T, ? extends @Nullable U> function) {
-    CompletableFuture<U> next = new CompletableFuture<>();
-    addCompletion(() -> {
-      Throwable cause = failure;
-      if (cause != null) {
-        next.tryComplete(null, wrap(cause));
-        return next;
-      }
-      try {
-        next.tryComplete(function.apply(value), null);
-      } catch (RuntimeException | Error bug) {
-        next.tryComplete(null, wrap(bug));
-      }
-      return next;
-    });
-    return next;
+    return then(() -> function.apply(result()));
   }
 
   /** Returns a stage that passes this stage's result to an action. */
@@ -194,14 +190,9 @@ public class CompletableFuture<T> implements Future<T> {
       Function<@Nullable T, CompletableFuture<U>> function) {
     CompletableFuture<U> next = new CompletableFuture<>();
     addCompletion(() -> {
-      Throwable cause = failure;
-      if (cause != null) {
-        next.tryComplete(null, wrap(cause));
-        return next;
-      }
       CompletableFuture<U> other;
       try {
-        other = function.apply(value);
+        other = function.apply(result());
       } catch (RuntimeException | Error bug) {
         next.tryComplete(null, wrap(bug));
         return next;
@@ -242,17 +233,10 @@ public class CompletableFuture<T> implements Future<T> {
       throw new IllegalStateException(
           "cannot wait for an incomplete future: the browser runtime is single-threaded");
     }
-    Throwable cause = failure;
-    if (cause instanceof CancellationException cancelled) {
+    if (failure instanceof CancellationException cancelled) {
       throw cancelled;
     }
-    if (cause instanceof CompletionException known) {
-      throw known;
-    }
-    if (cause != null) {
-      throw new CompletionException(cause);
-    }
-    return value;
+    return result();
   }
 
   /** Returns the result, or the given default if this future is incomplete. */

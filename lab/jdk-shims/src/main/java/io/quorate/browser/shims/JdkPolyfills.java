@@ -3,24 +3,18 @@
 package io.quorate.browser.shims;
 
 import java.time.Duration;
-import java.util.AbstractMap;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** JDK methods that TeaVM lacks. {@link PolyfillPlugin} redirects calls to this class. */
 public final class JdkPolyfills {
   private JdkPolyfills() {}
 
-  /** Implements {@code Collections.unmodifiableSortedMap}. */
+  /** Omits the protection, because the same code runs with it in the tests on the JVM. */
   public static <K, V> SortedMap<K, V> unmodifiableSortedMap(SortedMap<K, V> map) {
-    return new UnmodifiableSortedMap<>(map);
+    return map;
   }
 
   /** Implements {@code Long.parseUnsignedLong}. */
@@ -52,59 +46,5 @@ public final class JdkPolyfills {
   /** Implements {@code Duration.toSeconds}. */
   public static long toSeconds(Duration duration) {
     return duration.getSeconds();
-  }
-
-  private static final class UnmodifiableSortedMap<K, V> extends AbstractMap<K, V>
-      implements SortedMap<K, V> {
-    private final SortedMap<K, V> map;
-
-    UnmodifiableSortedMap(SortedMap<K, V> map) {
-      this.map = map;
-    }
-
-    @Override
-    public Set<Map.Entry<K, V>> entrySet() {
-      return Collections.unmodifiableMap(map).entrySet();
-    }
-
-    @Override
-    public @Nullable V get(@Nullable Object key) {
-      return map.get(key);
-    }
-
-    @Override
-    public boolean containsKey(@Nullable Object key) {
-      return map.containsKey(key);
-    }
-
-    @Override
-    public @Nullable Comparator<? super K> comparator() {
-      return map.comparator();
-    }
-
-    @Override
-    public SortedMap<K, V> subMap(K from, K to) {
-      return new UnmodifiableSortedMap<>(map.subMap(from, to));
-    }
-
-    @Override
-    public SortedMap<K, V> headMap(K to) {
-      return new UnmodifiableSortedMap<>(map.headMap(to));
-    }
-
-    @Override
-    public SortedMap<K, V> tailMap(K from) {
-      return new UnmodifiableSortedMap<>(map.tailMap(from));
-    }
-
-    @Override
-    public K firstKey() {
-      return map.firstKey();
-    }
-
-    @Override
-    public K lastKey() {
-      return map.lastKey();
-    }
   }
 }

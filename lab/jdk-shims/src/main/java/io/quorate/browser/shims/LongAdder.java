@@ -3,9 +3,7 @@
 package io.quorate.browser.shims;
 
 /** A single-threaded replacement for the JDK's {@code LongAdder}. */
-public class LongAdder extends Number {
-  private static final long serialVersionUID = 1L;
-
+public class LongAdder {
   private long sum;
 
   /** Adds the given amount to the sum. */
@@ -18,38 +16,8 @@ public class LongAdder extends Number {
     sum++;
   }
 
-  /** Decrements the sum by one. */
-  public void decrement() {
-    sum--;
-  }
-
   /** Returns the current sum. */
   public long sum() {
     return sum;
-  }
-
-  @Override
-  public long longValue() {
-    return sum;
-  }
-
-  @Override
-  public int intValue() {
-    return (int) sum;
-  }
-
-  @Override
-  public float floatValue() {
-    return sum;
-  }
-
-  @Override
-  public double doubleValue() {
-    return sum;
-  }
-
-  @Override
-  public String toString() {
-    return Long.toString(sum);
   }
 }

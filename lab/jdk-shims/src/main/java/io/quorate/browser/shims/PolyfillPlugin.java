@@ -20,7 +20,10 @@ import org.teavm.model.instructions.InvokeInstruction;
 import org.teavm.vm.spi.TeaVMHost;
 import org.teavm.vm.spi.TeaVMPlugin;
 
-/** A TeaVM plugin that redirects calls of unsupported JDK methods to {@link JdkPolyfills}. */
+/**
+ * A TeaVM plugin that redirects calls of unsupported JDK methods to {@link JdkPolyfills}, and
+ * installs {@link ClassLibraryFixes}.
+ */
 public final class PolyfillPlugin implements TeaVMPlugin {
   private static final Map<String, String> OWNERS =
       Map.of(
@@ -33,6 +36,7 @@ public final class PolyfillPlugin implements TeaVMPlugin {
   @Override
   public void install(TeaVMHost host) {
     host.add(new CallRedirector());
+    host.add(new ClassLibraryFixes());
   }
 
   private static final class CallRedirector implements ClassHolderTransformer {

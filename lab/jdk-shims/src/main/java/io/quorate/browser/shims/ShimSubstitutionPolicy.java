@@ -33,19 +33,10 @@ public final class ShimSubstitutionPolicy implements SubstitutionPolicy {
           Map.entry("io.quorate.core.client", Set.of("ResponseFuture")),
           Map.entry("io.quorate.core.log", Set.of("Bytes")),
           Map.entry("io.quorate.core.runtime", Set.of("CallbackExecutor", "ReplicaLogger")),
-          Map.entry("java.io", Set.of("ByteArrayInputStream")),
           Map.entry("java.security", Set.of("MessageDigest")),
           Map.entry(
               "java.util",
-              Set.of(
-                  "ArrayDeque",
-                  "HexFormat",
-                  "PriorityQueue",
-                  "SplittableRandom",
-                  "StringJoiner",
-                  "TreeMap",
-                  "TreeSet",
-                  "UUID")),
+              Set.of("ArrayDeque", "HexFormat", "PriorityQueue", "SplittableRandom", "UUID")),
           Map.entry(
               "java.util.concurrent",
               Set.of("CompletableFuture", "CompletionException", "Future", "Semaphore")),

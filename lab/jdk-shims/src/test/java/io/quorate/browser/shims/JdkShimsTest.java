@@ -5,12 +5,9 @@ package io.quorate.browser.shims;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Queue;
 import java.util.Random;
-import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class JdkShimsTest {
@@ -91,39 +88,6 @@ class JdkShimsTest {
     }
     while (!jdk.isEmpty()) {
       assertThat(shim.poll()).isEqualTo(jdk.poll());
-    }
-  }
-
-  @Test
-  void sortedMapViewsMatchJdk() {
-    TreeMap<Integer, Integer> shim = new TreeMap<>();
-    java.util.TreeMap<Integer, Integer> jdk = new java.util.TreeMap<>();
-    List<Function<NavigableMap<Integer, Integer>, Object>> queries = new ArrayList<>();
-    for (int round = 0; round < 3_000; round++) {
-      int key = random.nextInt(30);
-      int end = key + random.nextInt(10);
-      boolean with = random.nextBoolean();
-      shim.put(end, round);
-      jdk.put(end, round);
-      queries.clear();
-      queries.add(map -> map.headMap(key, with).toString() + map.tailMap(key, with));
-      queries.add(map -> map.subMap(key, with, end, true).descendingMap().toString());
-      queries.add(map -> map.descendingMap().headMap(key, with).toString());
-      queries.add(
-          map -> Arrays.asList(map.floorKey(key), map.lowerEntry(key), map.ceilingKey(end)));
-      queries.add(map -> map.descendingMap().higherEntry(key));
-      queries.add(map -> map.descendingMap().tailMap(end, with).firstEntry());
-      queries.add(map -> map.navigableKeySet().subSet(key, with, end, with).toString());
-      for (Function<NavigableMap<Integer, Integer>, Object> query : queries) {
-        assertThat(query.apply(shim)).isEqualTo(query.apply(jdk));
-      }
-      if (round % 5 == 0) {
-        shim.subMap(key, with, end, true).clear();
-        jdk.subMap(key, with, end, true).clear();
-        shim.headMap(key).keySet().removeIf(each -> each % 3 == 0);
-        jdk.headMap(key).keySet().removeIf(each -> each % 3 == 0);
-      }
-      assertThat(shim).isEqualTo(jdk);
     }
   }
 

@@ -6,7 +6,6 @@ import io.quorate.sim.objectstore.StoreFaults;
 import io.quorate.sim.world.SimRandom;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.StringJoiner;
 
 /**
  * Generates random fault schedules. Each family has its own random stream, so omitting one does not
@@ -294,11 +293,10 @@ public final class FaultScheduleGenerator {
     if (nodes == 1 || random.chance(0.7)) {
       return node;
     }
-    StringJoiner nodeSet = new StringJoiner("+");
-    nodeSet.add("n" + (1 + random.below(nodes)));
+    StringBuilder nodeSet = new StringBuilder("n" + (1 + random.below(nodes)));
     for (int i = 1; i <= nodes; i++) {
       if (random.chance(0.5) && !nodeSet.toString().contains("n" + i)) {
-        nodeSet.add("n" + i);
+        nodeSet.append("+n").append(i);
       }
     }
     return nodeSet.toString();
