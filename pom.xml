@@ -841,6 +841,7 @@
                 <sourceFileInclude>io/quorate/sim/outside/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/sim/rule/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/sim/scenario/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/sim/script/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/sim/trace/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/sim/workload/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/sim/world/*.java</sourceFileInclude>

@@ -11,11 +11,7 @@ import io.quorate.paxos.protocol.LostTruncationTest;
 import io.quorate.paxos.protocol.PaxosLogCompactorTest;
 import io.quorate.paxos.protocol.PromiseTest;
 import io.quorate.paxos.protocol.ProposerTest;
-import io.quorate.paxos.scenario.DamagedLogScenariosTest;
 import io.quorate.paxos.scenario.PaxosScenariosTest;
-import io.quorate.paxos.scenario.SlowElectionTest;
-import io.quorate.paxos.scenario.StalePromiseTest;
-import io.quorate.paxos.scenario.TwoLostDisksTest;
 import io.quorate.paxos.world.PaxosWorlds;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.mutant.MembershipMutants;
@@ -56,7 +52,7 @@ final class PaxosMutantsTest implements MutantSuite {
         named("keep the backoff after an election")
             .replace("ElectionTimer", "onElected() {\n    timedOutAttempts = 0;", "onElected() {")
             .failsTest(
-                DamagedLogScenariosTest.class,
+                PaxosScenariosTest.class,
                 "damagedLeaderWithoutASuccessorCampaignsPromptly",
                 "it leads again"),
         named("keep leading without a quorum of the proposed voters")
@@ -88,7 +84,7 @@ final class PaxosMutantsTest implements MutantSuite {
                     + " cannot be repaired)")
             .replace("PaxosReplica", "lastUnneededSlot(now), now", "applied, now")
             .failsTest(
-                DamagedLogScenariosTest.class,
+                PaxosScenariosTest.class,
                 "leaderWithUnrepairableEntryTransfersLeadership",
                 "the new member has caught up"),
         MembershipMutants.laggingVoterIgnored()
@@ -160,7 +156,7 @@ final class PaxosMutantsTest implements MutantSuite {
                 "members().forEach(member -> others.add(member.node()))",
                 "voters().forEach(others::add)")
             .failsTest(
-                DamagedLogScenariosTest.class, "repairsVotersFromALearner", "the repaired voters"),
+                PaxosScenariosTest.class, "repairsVotersFromALearner", "the repaired voters"),
         named("leave a gap (rule: Fill gaps with no-ops)")
             .replace(
                 "Proposer",
@@ -256,7 +252,7 @@ final class PaxosMutantsTest implements MutantSuite {
                 "before it learned"),
         stalePromiseCounted()
             .failsTest(
-                StalePromiseTest.class,
+                PaxosScenariosTest.class,
                 "lostPromiseDoesNotCountForLaterAttempt",
                 "without the committed"),
         // Without the preceding entry, the proposer lacks the hash that it needs to append a no-op.
@@ -381,7 +377,7 @@ final class PaxosMutantsTest implements MutantSuite {
             .failsTest(ProposerTest.class, "reportsAbandonedBallotToRecoveringReplica", ""),
         attemptIgnored()
             .failsTest(
-                StalePromiseTest.class,
+                PaxosScenariosTest.class,
                 "lostPromiseDoesNotElectRestartedProposer",
                 "without the committed"),
         // A proposer commits undecided entries that it fetched in an earlier attempt, based on the
@@ -401,14 +397,14 @@ final class PaxosMutantsTest implements MutantSuite {
                 "pendingPeers.removeAll(confirmedPeers);",
                 "pendingPeers.removeAll(respondedPeers);")
             .failsTest(
-                TwoLostDisksTest.class, "recoveryFindsBallotKnownToOnlyOnePeer", "does not hold"),
+                PaxosScenariosTest.class, "recoveryFindsBallotKnownToOnlyOnePeer", "does not hold"),
         named("count an answer twice (rule: Query peers twice when recovering from disk loss)")
             .replace("AcceptorRecovery", "} else if (round == respondedPeers.size()) {", "} else {")
             .failsTest(PromiseTest.class, "duplicateReplyDoesNotCountForSecondRound", "only once"),
         named("reset the backoff after a rejection (rule: Back off until a leader is known)")
             .replace("ElectionTimer", "Math.max(timedOutAttempts, attempts)", "timedOutAttempts")
             .failsTest(
-                SlowElectionTest.class,
+                PaxosScenariosTest.class,
                 "competingProposersElectALeaderOverSlowLinks",
                 "a leader is elected"),
         // Another proposer can take every ballot during the backoff.

@@ -5,7 +5,6 @@ package io.quorate.raft.mutant;
 import static io.quorate.sim.mutant.SourceMutant.named;
 
 import io.quorate.core.runtime.apply.QueryExecutor;
-import io.quorate.raft.scenario.DamagedLogScenariosTest;
 import io.quorate.raft.scenario.RaftScenariosTest;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.mutant.MutantCase;
@@ -138,7 +137,7 @@ final class ClientMutantsTest implements MutantSuite {
         named("let a damaged leader yield without a successor")
             .replace("LeaderCoordinator", "probe.hasSucceeded()", "true")
             .failsTest(
-                DamagedLogScenariosTest.class,
+                RaftScenariosTest.class,
                 "damagedLeaderWithoutASuccessorCampaignsPromptly",
                 "it leads again"),
         named("keep the backoff after an election")
@@ -147,7 +146,7 @@ final class ClientMutantsTest implements MutantSuite {
                 "timedOutCampaigns = 0;\n    state.transitionTo",
                 "state.transitionTo")
             .failsTest(
-                DamagedLogScenariosTest.class,
+                RaftScenariosTest.class,
                 "damagedLeaderWithoutASuccessorCampaignsPromptly",
                 "it leads again"),
         named("retry submitAs")

@@ -12,10 +12,7 @@ import io.quorate.raft.protocol.ReadTest;
 import io.quorate.raft.protocol.RepairTest;
 import io.quorate.raft.protocol.RestartTest;
 import io.quorate.raft.protocol.SnapshotTest;
-import io.quorate.raft.scenario.DamagedLogScenariosTest;
-import io.quorate.raft.scenario.LostVoteTest;
 import io.quorate.raft.scenario.RaftScenariosTest;
-import io.quorate.raft.scenario.TwoLostDisksTest;
 import io.quorate.raft.world.RaftWorlds;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.mutant.MembershipMutants;
@@ -73,7 +70,7 @@ final class RaftMutantsTest implements MutantSuite {
                     + " cannot be repaired)")
             .replace("RaftReplica", "lastUnneededSlot(now), now", "applied, now")
             .failsTest(
-                DamagedLogScenariosTest.class,
+                RaftScenariosTest.class,
                 "leaderWithUnrepairableEntryTransfersLeadership",
                 "the new member has caught up"),
         MembershipMutants.laggingVoterIgnored()
@@ -102,7 +99,7 @@ final class RaftMutantsTest implements MutantSuite {
         MembershipMutants.removedReplicaKeepsRunning()
             .failsTest(
                 RaftScenariosTest.class,
-                "whoWasRemovedDisturbsNobody",
+                "removedReplicaCausesNoElection",
                 "the removed replica stops"),
         // Violates dissertation §4.3.
         named(
@@ -223,7 +220,7 @@ final class RaftMutantsTest implements MutantSuite {
             .failsTest(RaftScenariosTest.class, "recoverySurvivesRestartsAfterLostMarker", ""),
         commitMarkerBelieved()
             .failsTest(
-                DamagedLogScenariosTest.class,
+                RaftScenariosTest.class,
                 "aLostTruncationIsRepairedFromPeers",
                 "is excluded from the quorum"),
         // By then, a new hard state has been written and the log store no longer reports the loss.
@@ -232,7 +229,7 @@ final class RaftMutantsTest implements MutantSuite {
                     + " stored log metadata after lost writes)")
             .replace("RaftLog", "if (!dataLossState.isWhole()) {", "if (!state.headCertain()) {")
             .failsTest(
-                DamagedLogScenariosTest.class,
+                RaftScenariosTest.class,
                 "aLostTruncationIsRepairedFromPeers",
                 "is excluded from the quorum"),
         // A restarted follower underestimates a heartbeat's age, because it acknowledges the same
@@ -246,13 +243,17 @@ final class RaftMutantsTest implements MutantSuite {
                     + " recovers from disk loss)")
             .replace("AppendHandler", "log.votesLost() ? 0 : message.round()", "message.round()")
             .failsTest(
-                LostVoteTest.class, "wipedVoterDoesNotConfirmReadOfDeposedLeader", "stale read"),
+                RaftScenariosTest.class,
+                "wipedVoterDoesNotConfirmReadOfDeposedLeader",
+                "stale read"),
         named(
                 "commit with a lost disk (rule: Exclude a replica from quorums while it"
                     + " recovers from disk loss)")
             .replace("LeaderState", "follower.countedMatch()", "follower.match()")
             .failsTest(
-                LostVoteTest.class, "wipedVoterDoesNotCommitWriteOfDeposedLeader", "logs diverge"),
+                RaftScenariosTest.class,
+                "wipedVoterDoesNotCommitWriteOfDeposedLeader",
+                "logs diverge"),
         // Recovery completes too early, while a member that was not queried for its term can still
         // be elected.
         named(
@@ -260,7 +261,7 @@ final class RaftMutantsTest implements MutantSuite {
                     + " a committed configuration)")
             .replace("DataLossRecovery", "|| isWaitingForCommit()", "")
             .failsTest(
-                LostVoteTest.class,
+                RaftScenariosTest.class,
                 "electingLeavingMemberWithLostVoteLosesNoWrite",
                 "without the committed"),
         // Two recovering replicas deadlock, because both wait for a joint configuration that cannot
@@ -270,7 +271,7 @@ final class RaftMutantsTest implements MutantSuite {
                     + " configuration)")
             .replace("DataLossRecovery", "configurations.current().isJoint()", "false")
             .failsTest(
-                TwoLostDisksTest.class,
+                RaftScenariosTest.class,
                 "recoveryDoesNotDeadlockOnJointConfiguration",
                 "the change is committed"),
         // The replica can miss a term in which it voted.
@@ -280,7 +281,7 @@ final class RaftMutantsTest implements MutantSuite {
                 "pendingPeers.removeAll(confirmedVoters);",
                 "pendingPeers.removeAll(respondedVoters);")
             .failsTest(
-                TwoLostDisksTest.class, "recoveryFindsTermKnownToOnlyOnePeer", "does not hold"),
+                RaftScenariosTest.class, "recoveryFindsTermKnownToOnlyOnePeer", "does not hold"),
         named(
                 "count a repeated TermReply (rule: Query peers twice when recovering from disk"
                     + " loss)")
@@ -295,7 +296,7 @@ final class RaftMutantsTest implements MutantSuite {
                     + " restart)")
             .replace("election.LeaderElection", "reply.nonce() != nonce", "false")
             .failsTest(
-                LostVoteTest.class,
+                RaftScenariosTest.class,
                 "lostVoteDoesNotElectCandidateAfterDiskLoss",
                 "without the committed"),
         // Entries committed before a restart can be truncated after it (§5.4.3).

@@ -17,7 +17,6 @@ import io.quorate.s3.scenario.S3MembersTest;
 import io.quorate.s3.scenario.S3ScenariosTest;
 import io.quorate.s3.scenario.StoreOutageScenariosTest;
 import io.quorate.s3.scenario.TakeoverInterleavingsTest;
-import io.quorate.s3.scenario.UnreachablePeersTest;
 import io.quorate.s3.world.BucketLossSimulation;
 import io.quorate.s3.world.S3SimBackends;
 import io.quorate.sim.Simulation;
@@ -71,13 +70,13 @@ final class S3MutantsTest implements MutantSuite {
                 "heartbeat.writeIfDue(epoch, clientRequests, now, out);",
                 "")
             .failsTest(
-                UnreachablePeersTest.class,
+                S3ScenariosTest.class,
                 "idleGroupKeepsItsLeaderAndFollowersReportTheCause",
                 "the epoch after the links were cut"),
         named("wait for a silent peer as long as it reconnects")
             .replace("ResultVerifier", "overdue || verdict", "verdict")
             .failsTest(
-                UnreachablePeersTest.class,
+                S3ScenariosTest.class,
                 "newLeaderServesAlthoughASilentPeerKeepsReconnecting",
                 "the new leader serves"),
         named("wait for a hung state machine in a transfer")
@@ -86,25 +85,25 @@ final class S3MutantsTest implements MutantSuite {
                 "transfer.fencingSinceNanos() <= now.monotonicNanos() - stepDownNanos",
                 "false")
             .failsTest(
-                UnreachablePeersTest.class,
+                S3ScenariosTest.class,
                 "hungLeaderGivesUpLeadershipInAConnectedGroup",
                 "a new leader replaces"),
         named("prefer the clients of an isolated leader to those of a majority")
             .replace("LeaderFailureDetector", "!isInMajorityWithoutLeader(now)", "true")
             .failsTest(
-                UnreachablePeersTest.class,
+                S3ScenariosTest.class,
                 "majorityTakesOverFromAnIsolatedLeaderThatHasAClient",
                 "the majority serves its client"),
         named("keep an unreachable leader whose log grows")
             .replace("LeaderFailureDetector", "clientsLackLeader ? NEVER :", "")
             .failsTest(
-                UnreachablePeersTest.class,
+                S3ScenariosTest.class,
                 "majorityTakesOverFromAnIsolatedLeaderWhoseLogGrows",
                 "the majority serves its client"),
         named("forget the waiting clients when the leader restarts")
             .replace("LeaderFailureDetector", "!stillWaiting", "true")
             .failsTest(
-                UnreachablePeersTest.class,
+                S3ScenariosTest.class,
                 "followerTakesOverFromALeaderInARestartLoop",
                 "the client is served"),
         named("keep a leader that no client reaches")
@@ -113,15 +112,13 @@ final class S3MutantsTest implements MutantSuite {
                 "clientWaitingSinceNanos <= lastRedirectNanos - limitNanos",
                 "false")
             .failsTest(
-                UnreachablePeersTest.class,
+                S3ScenariosTest.class,
                 "followerTakesOverForAWaitingWriter",
                 "the client is served"),
         named("depose an unreachable leader that has clients")
             .replace("BucketHeartbeatWriter", "clientRequests++;", "")
             .failsTest(
-                UnreachablePeersTest.class,
-                "leaderWithAReaderIsKeptAlthoughOthersWait",
-                "the epoch"),
+                S3ScenariosTest.class, "leaderWithAReaderIsKeptAlthoughOthersWait", "the epoch"),
         named("do not retire a log whose root is briefly missing")
             .replace(
                 "S3RemoteLogManager",
@@ -172,12 +169,10 @@ final class S3MutantsTest implements MutantSuite {
                 "halted unexpectedly"),
         named("let writes wait for their backoff after an outage")
             .replace("StoreOutageDetector", "pipeline.retryNow(now, out);", "")
-            .failsTest(
-                StoreOutageScenariosTest.class, "writesResumeSoonAfterAnOutage", "resumed in time"),
+            .failsTest(S3ScenariosTest.class, "writesResumeSoonAfterAnOutage", "resumed in time"),
         named("let reads wait for their backoff after an outage")
             .replace("StoreOutageDetector", "reader.retryNow(now, out);", "")
-            .failsTest(
-                StoreOutageScenariosTest.class, "readsResumeSoonAfterAnOutage", "resumed in time"),
+            .failsTest(S3ScenariosTest.class, "readsResumeSoonAfterAnOutage", "resumed in time"),
         named("keep the resend timer from before an outage")
             .replace("AppendPipeline", "slot.resendNanos != dueNanos", "false")
             .failsTest(
@@ -192,10 +187,10 @@ final class S3MutantsTest implements MutantSuite {
                 "StoreRequestTracker",
                 "!(result instanceof ObjectResult.Unclear)",
                 "isDefinite(result)")
-            .failsTest(StoreOutageScenariosTest.class, "throttlingStoreGetsNoProbes", "probes"),
+            .failsTest(S3ScenariosTest.class, "throttlingStoreGetsNoProbes", "probes"),
         named("probe the store of an idle group")
             .replace("StoreOutageDetector", "!pipeline.isEmpty()", "true")
-            .failsTest(StoreOutageScenariosTest.class, "idleGroupSendsNoProbes", "probes"),
+            .failsTest(S3ScenariosTest.class, "idleGroupSendsNoProbes", "probes"),
         named("ignore a store outage during a transfer")
             .replace("LeaderState", "!epochEndResolver.isKnown()", "isLeading()")
             .failsTest(

@@ -10,120 +10,17 @@ import io.quorate.core.client.ClientHistoryCheck.Need;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.s3.S3Config;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.objectstore.Hold;
-import io.quorate.sim.objectstore.StoreOptions;
 import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Single-fault scenarios that cover the backend's guarantees and past bugs. */
 final class S3FailureScenariosTest extends S3ScenarioTestBase {
-
-  /**
-   * Tests failover with the default settings after the leader loses power. No connection is reset,
-   * so followers must detect the failure by timeout.
-   */
-  @Test
-  void failsOverAfterLeaderLosesPower() {
-    SimNode old = start(3, S3Config.defaults());
-    s.run(Duration.ofSeconds(2));
-    s.crash(old);
-    s.untilAnotherLeads(Duration.ofMillis(2_500), old);
-    s.await(s.client(1).put(1, 11));
-    s.check();
-  }
-
-  /**
-   * Tests failover with the default settings and S3-like latencies while a command is in flight.
-   */
-  @ParameterizedTest
-  @ValueSource(ints = {0, 60, 120, 180, 240})
-  void unreachableLeaderIsReplacedWithinThreeSeconds(int afterMs) {
-    StoreOptions amazon = new StoreOptions(15_000_000, 10_000_000, 0.05, 100_000_000, 0, 1_000);
-    SimNode old = start(3, S3Config.defaults(), amazon);
-    s.run(Duration.ofMillis(2_000 + afterMs));
-    final Pending inFlight = s.client(1).put(1, 11);
-    s.run(Duration.ofMillis(10));
-    s.happens("isolate " + old.id() + " for 20s");
-    s.happens("store-cut " + old.id() + " for 20s");
-    s.untilAnotherLeads(Duration.ofMillis(2_800), old);
-    s.heal();
-    s.await(inFlight);
-    s.check();
-  }
-
-  /**
-   * The group must make progress even if each response takes six times the initial request timeout.
-   */
-  @Test
-  void toleratesSlowStore() {
-    SimNode old = start(3, S3Config.defaults());
-    s.happens("store-slow - by 3s for 1000s");
-    s.crash(old);
-    s.restart(old);
-    s.until(() -> s.cluster().leader() != null, Duration.ofMinutes(1), "a leader is elected");
-    s.await(s.client(1).put(1, 11));
-    s.check();
-  }
-
-  /** A full store blocks writes but not reads, and does not cause a takeover. */
-  @Test
-  void servesReadsWhenBucketIsFull() {
-    SimNode leader = start(3, S3Config.defaults());
-    s.await(s.client(1).put(1, 11));
-    s.happens("store-full");
-    final Pending stuck = s.client(1).put(1, 12);
-    s.until(
-        () -> Objects.requireNonNull(leader.report()).health().contains("the bucket is full"),
-        TIMEOUT,
-        "the leader reports the full bucket");
-    final Pending refused = s.client(2).put(1, 13);
-    for (int i = 0; i < 15; i++) {
-      assertThat(read(3, 1, ReadConsistency.LINEARIZABLE)).isEqualTo(11);
-      s.run(Duration.ofSeconds(1));
-    }
-    assertThat(stuck.succeeded() || refused.succeeded()).isFalse();
-    assertThat(s.leader()).isSameAs(leader);
-    s.heal();
-    s.await(s.client(4).put(2, 14));
-    s.check();
-  }
-
-  /**
-   * A full local disk does not block writes, because the log is in the bucket and the disk is only
-   * a cache.
-   */
-  @Test
-  void fullLocalDiskDoesNotBlockWrites() {
-    SimNode leader = start(3, S3Config.defaults());
-    s.happens("fill-disk n1+n2+n3 for 20s");
-    s.puts(1, 20, 0);
-    assertThat(s.leader()).isSameAs(leader);
-    s.check();
-  }
-
-  /**
-   * Regression test for a bug in which followers never detected a failed leader, because they kept
-   * relaying each other's reports that it was alive.
-   */
-  @Test
-  void recoversFromTransferToPausedSuccessor() {
-    SimNode old = start(5);
-    SimNode frozen = s.follower(2);
-    s.pause(frozen);
-    transfer(frozen);
-    s.until(() -> !old.isLeader(), TIMEOUT, "the leader has fenced its epoch");
-    s.until(() -> s.cluster().leader() != null, TIMEOUT, "another replica takes over");
-    s.await(s.client(1).put(1, 11));
-    s.check();
-  }
 
   /**
    * Regression test: a linearizable follower read exposed an entry that the leader had not
@@ -166,19 +63,6 @@ final class S3FailureScenariosTest extends S3ScenarioTestBase {
     assertThat(check.check(report.identity(), Need.LATEST_STATE)).isNull();
   }
 
-  /**
-   * Followers must not treat a new leader as failed while it waits for the previous leader's lease
-   * to expire.
-   */
-  @Test
-  void leaseWaitDoesNotTriggerTakeover() {
-    SimNode old = start(3, configWithLease(Duration.ofSeconds(2)));
-    s.isolate(old);
-    awaitNewLeader(old);
-    assertThat(root().epoch()).isEqualTo(2);
-    s.check();
-  }
-
   /** Local disks are only caches, so losing all of them at once loses no data. */
   @Test
   void survivesLossOfAllDisks() {
@@ -190,34 +74,6 @@ final class S3FailureScenariosTest extends S3ScenarioTestBase {
     s.run(Duration.ofMillis(200));
     s.until(() -> s.cluster().leader() != null, TIMEOUT, "a leader is elected");
     assertThat(read(1, 5, ReadConsistency.LINEARIZABLE)).isEqualTo(1_005);
-    s.check();
-  }
-
-  /**
-   * The group makes no progress during a store outage, and resumes when the store is available
-   * again.
-   */
-  @Test
-  void resumesAfterStoreOutage() {
-    start(3);
-    s.happens("store-outage for 20s");
-    final Pending write = s.client(1).put(1, 11);
-    s.run(Duration.ofSeconds(19));
-    assertThat(write.isDone()).isFalse();
-    s.await(write);
-    s.check();
-  }
-
-  /**
-   * A leader that cannot reach the store is replaced. It then stays up to date by receiving entries
-   * directly from the new leader.
-   */
-  @Test
-  void replacesLeaderThatCannotReachStore() {
-    SimNode old = start(3);
-    s.happens("store-cut " + old.id());
-    awaitNewLeader(old);
-    s.await(s.client(2).put(1, 12));
     s.check();
   }
 

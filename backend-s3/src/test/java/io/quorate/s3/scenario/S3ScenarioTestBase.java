@@ -67,17 +67,17 @@ abstract class S3ScenarioTestBase {
   }
 
   SimNode start(int nodes, S3Config config, StoreOptions store) {
-    invariant = new S3BucketInvariant(config.prefix());
-    s =
-        Scenario.of(S3SimBackends.with(config, invariant))
-            .nodes(nodes)
-            .seed(7)
-            .store(store)
-            .start();
+    s = builder(config).nodes(nodes).seed(7).store(store).start();
     s.await(s.client(1).put(1, 10));
     s.await(s.client(2).put(2, 10));
     s.untilEqual();
     return s.leader();
+  }
+
+  /** Configures the group whose bucket this class decodes from now on. */
+  Scenario.Builder builder(S3Config config) {
+    invariant = new S3BucketInvariant(config.prefix());
+    return Scenario.of(S3SimBackends.with(config, invariant));
   }
 
   SimBucket bucket() {

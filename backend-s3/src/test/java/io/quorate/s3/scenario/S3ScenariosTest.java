@@ -8,16 +8,21 @@ import io.quorate.s3.world.S3SimPlugin;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.contract.BackendContract;
+import io.quorate.sim.objectstore.StoreOptions;
 import io.quorate.sim.scenario.Scenario;
+import io.quorate.sim.script.ScenarioSuite;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs the backend-independent scenarios on the S3 backend, along with related S3-specific
  * scenarios.
  */
-public final class S3ScenariosTest extends S3ScenarioTestBase implements BackendContract {
+public final class S3ScenariosTest extends S3ScenarioTestBase
+    implements BackendContract, ScenarioSuite {
   @Override
   public SimBackend backend() {
     return new S3SimPlugin().backend();
@@ -47,6 +52,29 @@ public final class S3ScenariosTest extends S3ScenarioTestBase implements Backend
   @Override
   public Duration failoverMax() {
     return Duration.ofSeconds(1);
+  }
+
+  @Override
+  public List<String> scenarioFiles() {
+    return List.of("s3/failures", "s3/unreachable-peers");
+  }
+
+  @Override
+  public Scenario.Builder setup(String name) {
+    return switch (name) {
+      case "defaults" -> builder(S3Config.defaults());
+      case "amazon" ->
+          builder(S3Config.defaults())
+              .store(new StoreOptions(15_000_000, 10_000_000, 0.05, 100_000_000, 0, 1_000));
+      case "short-timeouts" -> builder(config());
+      case "long-lease" -> builder(configWithLease(Duration.ofSeconds(2)));
+      default -> throw new IllegalArgumentException("unknown setup " + name);
+    };
+  }
+
+  @Override
+  public Map<String, Supplier<Object>> scenarioValues() {
+    return Map.of("rootEpoch", () -> root().epoch());
   }
 
   /**

@@ -21,12 +21,6 @@ import io.quorate.vsr.protocol.ReadTest;
 import io.quorate.vsr.protocol.RestartTest;
 import io.quorate.vsr.protocol.StateTransferTest;
 import io.quorate.vsr.protocol.ViewChangeTest;
-import io.quorate.vsr.scenario.CrashAfterRemovalTest;
-import io.quorate.vsr.scenario.DamagedLogScenariosTest;
-import io.quorate.vsr.scenario.DiskLossDuringReconfigurationTest;
-import io.quorate.vsr.scenario.RecoveryScenariosTest;
-import io.quorate.vsr.scenario.RemovedPrimaryTest;
-import io.quorate.vsr.scenario.ViewChangeScenariosTest;
 import io.quorate.vsr.scenario.VsrScenariosTest;
 import io.quorate.vsr.world.VsrWorlds;
 import java.time.Duration;
@@ -76,7 +70,7 @@ final class VsrMutantsTest implements MutantSuite {
                 "conflicts with the stored log"),
         commitMarkerBelieved()
             .failsTest(
-                DamagedLogScenariosTest.class,
+                VsrScenariosTest.class,
                 "aLostTruncationIsRepairedFromPeers",
                 "is excluded from the quorum"),
         // A former primary sends its backups ops that it had truncated, but that reappeared because
@@ -123,7 +117,9 @@ final class VsrMutantsTest implements MutantSuite {
                 "only one of three voters has the entry"),
         MembershipMutants.removedReplicaKeepsRunning()
             .failsTest(
-                VsrScenariosTest.class, "whoWasRemovedDisturbsNobody", "the removed replica stops"),
+                VsrScenariosTest.class,
+                "removedReplicaCausesNoElection",
+                "the removed replica stops"),
         // Violates VRR §7.
         named(
                 "do not ask the old voters (rule: Prepare no ops in the old configuration after"
@@ -175,7 +171,7 @@ final class VsrMutantsTest implements MutantSuite {
                 "the primary hands over"),
         committedByOldVoters("commit a removal before it is stored")
             .failsTest(
-                CrashAfterRemovalTest.class,
+                VsrScenariosTest.class,
                 "committedRemovalSurvivesACrash",
                 "the remaining voter leads"),
         OutboxMutants.effectsRunOnFollower().failsSeeds(RANDOM_FAULTS, 2, 30, ""),
@@ -253,9 +249,7 @@ final class VsrMutantsTest implements MutantSuite {
         // Violates VRR §4.2 step 3.
         RuleMutants.without(Rule.LAST_NORMAL_VIEW)
             .failsTest(
-                ViewChangeScenariosTest.class,
-                "shorterLogFromLaterViewWins",
-                "was committed, but leader"),
+                VsrScenariosTest.class, "shorterLogFromLaterViewWins", "was committed, but leader"),
         named(
                 "ignore logs with commit-number 0 (rule: Compare logs by last normal view"
                     + " before length)")
@@ -269,7 +263,7 @@ final class VsrMutantsTest implements MutantSuite {
                     LogSummary log = longestLog(candidates);\
                 """)
             .failsTest(
-                RecoveryScenariosTest.class,
+                VsrScenariosTest.class,
                 "selectsLogOfBackupWithCommitNumberZero",
                 "without the committed"),
         // Violates VRR §4.1 step 5.
@@ -283,7 +277,7 @@ final class VsrMutantsTest implements MutantSuite {
             .replace("Primary", "op <= log.last(),", "true,")
             .replace("Primary", "localHash == null || localHash.equals(hash),", "true,")
             .failsTest(
-                ViewChangeScenariosTest.class,
+                VsrScenariosTest.class,
                 "delayedAckFromEarlierViewDoesNotCommit",
                 "is not durable on a quorum of n1, n2, n3"),
         named("persist the view after sending (rule: Persist before responding)")
@@ -303,7 +297,7 @@ final class VsrMutantsTest implements MutantSuite {
                   }
                 """)
             .failsTest(
-                ViewChangeScenariosTest.class,
+                VsrScenariosTest.class,
                 "staysInNewViewAfterDoViewChangeAndCrash",
                 "before persisting that state"),
         named(
@@ -314,15 +308,15 @@ final class VsrMutantsTest implements MutantSuite {
                 "proposeView(Math.max(proposedView, log.view() + 1), now, out);",
                 "enter(log.view() + 1, \"on its own\", now, out);")
             .failsTest(
-                ViewChangeScenariosTest.class,
+                VsrScenariosTest.class,
                 "isolatedReplicaDoesNotDeposePrimary",
-                "expected: 1L"),
+                "the view of the isolated replica"),
         named(
                 "a recovering replica votes (rule: Do not count toward a quorum until log"
                     + " recovery completes)")
             .replace("VsrLog", "    return recovering;\n", "    return false;\n")
             .failsTest(
-                RecoveryScenariosTest.class,
+                VsrScenariosTest.class,
                 "excludesReplicaUntilLostOpsAreRecovered",
                 "without the committed"),
         // Violates VRR §4.3.
@@ -335,7 +329,7 @@ final class VsrMutantsTest implements MutantSuite {
             .failsTest(DiskLossRecoveryTest.class, "sendsOnlyRecoveryRequests", "Recovery"),
         RuntimeMutants.releaseBeforeSync()
             .failsTest(
-                RecoveryScenariosTest.class,
+                VsrScenariosTest.class,
                 "backupCrashDuringSyncSendsNoAck",
                 "before persisting that state"),
         // The primary may not have reported its last op yet.
@@ -389,7 +383,7 @@ final class VsrMutantsTest implements MutantSuite {
         named("stay primary after being removed (rule: Step down when removed)")
             .replace("VsrReplica", "primary != null && !group.isMember(self)", "false")
             .failsTest(
-                RemovedPrimaryTest.class,
+                VsrScenariosTest.class,
                 "removedPrimaryServesNoLeaseRead",
                 "the removed primary leads"),
         committedByOldVoters(
@@ -397,7 +391,7 @@ final class VsrMutantsTest implements MutantSuite {
                     + " restarts)")
             .replace("VsrReplica", "log.learnMembers(committed);", "")
             .failsTest(
-                CrashAfterRemovalTest.class,
+                VsrScenariosTest.class,
                 "remainingVoterDoesNotWaitForTheRemovedOne",
                 "the remaining voter leads"),
         // The old voters that respond do not know that the change has been committed.
@@ -407,7 +401,7 @@ final class VsrMutantsTest implements MutantSuite {
             .replace(
                 "Primary", "isRoundAcknowledgedByHalf(next.voters(), requestRound + 1)", "true")
             .failsTest(
-                DiskLossDuringReconfigurationTest.class,
+                VsrScenariosTest.class,
                 "votersWithStaleConfigurationCannotCompleteRecovery",
                 "decreased to"),
         named("keep answers of earlier voters (rule: Count only responses from current voters)")
@@ -452,12 +446,9 @@ final class VsrMutantsTest implements MutantSuite {
                       return faulty.contains(op) || op > log.op() ||\
                 """)
             .failsTest(
-                DamagedLogScenariosTest.class,
-                "twoCorruptCopiesBlockViewChange",
-                "without the committed"),
+                VsrScenariosTest.class, "twoCorruptCopiesBlockViewChange", "without the committed"),
         RuntimeMutants.readWithoutRound()
-            .failsTest(
-                ViewChangeScenariosTest.class, "deposedPrimaryServesNoStaleRead", "stale read"),
+            .failsTest(VsrScenariosTest.class, "deposedPrimaryServesNoStaleRead", "stale read"),
         RuntimeMutants.handshakeUnchecked()
             .failsTest(VsrScenariosTest.class, "excludesMemberWithOutdatedDisk", ""),
         named(
@@ -465,7 +456,7 @@ final class VsrMutantsTest implements MutantSuite {
                     + " views before serving reads)")
             .replace("Primary", "if (log.commit() >= lastInheritedOp) {", "if (true) {")
             .failsTest(
-                ViewChangeScenariosTest.class,
+                VsrScenariosTest.class,
                 "newPrimaryCommitsInheritedOpsBeforeServingReads",
                 "stale read"));
   }

@@ -2,7 +2,6 @@
 
 package io.quorate.vsr.scenario;
 
-import static io.quorate.vsr.scenario.VsrTestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
@@ -12,13 +11,18 @@ import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.log.Bytes;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
+import io.quorate.core.log.Slab;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.contract.DamagedLogStories;
+import io.quorate.sim.contract.SmallLimits;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.trace.TraceLog;
+import io.quorate.sim.workload.KvClient.Pending;
 import io.quorate.sim.world.World;
 import io.quorate.vsr.VsrConfig;
 import io.quorate.vsr.world.VsrWorlds;
@@ -29,12 +33,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Tests that all replicas take checkpoints at the same ops and with the same state (VRR §5.1). */
 public final class CheckpointScenariosTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
   /** Limits that trigger a checkpoint every few dozen ops. */
-  static final RuntimeLimits FREQUENT_CHECKPOINTS = DamagedLogStories.limits(3_000, 2, 1_000);
+  private static final RuntimeLimits FREQUENT_CHECKPOINTS = SmallLimits.of(3_000, 2, 1_000);
 
   private static TreeSet<Long> checkpoints(SimNode node) {
     return new TreeSet<>(node.disk().snapshotSlots());
@@ -158,5 +165,61 @@ public final class CheckpointScenariosTest {
     assertThat(world.failure())
         .startsWith("n2 halted")
         .contains("the state digest after command 24 differs from the value computed by n1 and n3");
+  }
+
+  private static boolean hasCheckpoint(@Nullable Entry entry) {
+    if (entry == null || entry.kind() != EntryKind.COMMANDS) {
+      return false;
+    }
+    Slab.Cursor cursor = new Slab.Cursor();
+    cursor.reset(entry);
+    while (cursor.advance()) {
+      if (cursor.kind() == CommandKind.CHECKPOINT) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  // A new primary must step down to receive a snapshot if one of its unapplied ops is corrupt and
+  // its peers have compacted that op.
+  @Test
+  public void primaryWithUnrepairableOpStepsDownForSnapshot() {
+    VsrConfig eager = VsrConfig.defaults().with(new VsrConfig.Snapshots(1 << 20, 0));
+    Scenario s = Scenario.of(VsrWorlds.with(eager)).limits(FREQUENT_CHECKPOINTS).seed(11).start();
+    // Primaries rotate in name order, starting with n2.
+    SimNode old = s.node(2);
+    SimNode next = s.node(3);
+    SimNode third = s.node(1);
+    s.untilEqual();
+    Pending write;
+    do {
+      write = s.client(1).add(7, 1);
+      Pending last = write;
+      s.until(
+          () -> last.isDone() || hasCheckpoint(next.disk().entry(next.disk().lastSlot())),
+          TIMEOUT,
+          "the next op is written");
+    } while (!hasCheckpoint(next.disk().entry(next.disk().lastSlot())));
+    s.crash(next);
+    long op = next.disk().lastSlot();
+    s.await(write);
+    s.until(
+        () -> old.disk().base().slot() >= op && third.disk().base().slot() >= op,
+        TIMEOUT,
+        "the peers have compacted the ops");
+    assertThat(next.disk().rotEntry(op - 1, 900)).isTrue();
+    s.crash(old);
+    s.restart(next);
+    s.untilAnotherLeads(TIMEOUT, old, third);
+    assertThat(s.leader()).isEqualTo(next);
+    s.untilAnotherLeads(TIMEOUT, old, next);
+    assertThat(s.count("note.vsr §4.1 resigns")).isPositive();
+    s.until(() -> next.disk().damaged().isEmpty(), TIMEOUT, "a snapshot replaces the corrupt op");
+    s.restart(old);
+    s.check();
+    assertThat(s.cluster().nodes()).allMatch(node -> node.disk().damaged().isEmpty());
+    assertThat(s.count("node.halted by storage") + s.count("disk.start refused")).isZero();
+    assertThat(s.count("snapshot.installed")).isPositive();
   }
 }

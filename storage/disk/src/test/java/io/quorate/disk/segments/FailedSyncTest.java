@@ -47,7 +47,7 @@ final class FailedSyncTest {
     SourceMutant mutant =
         named("sync recovered data without rewriting it")
             .replace(SegmentRecovery.class, "segment.rewrite(lastBegin, end);", "");
-    assertThat(mutant.tell(FailedSyncTest.class, "recoveryRewritesDataAfterFailedSync"))
+    assertThat(mutant.runTest(FailedSyncTest.class, "recoveryRewritesDataAfterFailedSync"))
         .contains("acknowledged entries must survive");
   }
 

@@ -40,19 +40,23 @@ final class ProtocolRuleScanner {
   private final Path root;
   private final Map<String, String> sources = new TreeMap<>();
 
-  /** Loads all Java sources in the repository. */
+  /** Loads all Java sources and scenario files in the repository. */
   ProtocolRuleScanner(Path root) throws IOException {
     this.root = root;
     for (Path module : SourceTree.modules()) {
       if (Files.isDirectory(module.resolve("src"))) {
         try (Stream<Path> files = Files.walk(module.resolve("src"))) {
-          for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
+          for (Path file : files.filter(ProtocolRuleScanner::isSource).toList()) {
             String name = root.relativize(file).toString().replace('\\', '/');
             sources.put(name, Files.readString(file));
           }
         }
       }
     }
+  }
+
+  private static boolean isSource(Path file) {
+    return file.toString().replace('\\', '/').matches(".*(\\.java|/resources/scenarios/.*\\.txt)");
   }
 
   /** Returns the Markdown text of a page in {@code docs/protocol}. */
@@ -131,14 +135,16 @@ final class ProtocolRuleScanner {
         .toList();
   }
 
-  /** Returns true if the test exists. Its method may be inherited from a shared contract test. */
+  /** Returns true if the test exists. It may be a scenario, or inherited from a shared contract. */
   private boolean exists(String test, String method) {
     String file = "/" + test + ".java";
+    Pattern definition = Pattern.compile("(void|scenario) " + method + "\\b");
     return sources.keySet().stream().anyMatch(name -> name.endsWith(file))
         && (method == null
             || sources.entrySet().stream()
                 .filter(each ->
-                    each.getKey().endsWith(file) || each.getKey().startsWith("testing/sim/"))
-                .anyMatch(each -> each.getValue().contains("void " + method + "(")));
+                    each.getKey().endsWith(file)
+                        || each.getKey().matches("testing/sim/.*|.*\\.txt"))
+                .anyMatch(each -> definition.matcher(each.getValue()).find()));
   }
 }

@@ -4,79 +4,27 @@ package io.quorate.sim.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.Role;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.scenario.Scenario;
-import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 
 /** Checks that a quorum backend stays correct and available if links, disks or leaders fail. */
 public interface FailoverContract extends QuorumContract {
-  @Test // The leader keeps working if one follower can reach the other replicas but not the leader.
-  default void toleratesOneBrokenLink() {
-    Scenario s = group();
-    SimNode leader = s.leader();
-    s.cut(leader, s.follower(1));
-    long elections = s.count("leader.elected");
-    s.puts(1, 30, 0);
-    s.run(Duration.ofSeconds(3));
-    assertThat(s.count("leader.elected")).isEqualTo(elections);
-    assertThat(s.leader()).isSameAs(leader);
-    s.check();
-  }
 
-  @Test // A leader with a stalled disk transfers leadership, so the group stays available.
-  default void toleratesStalledLeaderDisk() {
-    Scenario s = group();
-    s.await(s.client(1).put(1, 10));
-    SimNode old = s.leader();
-    s.stallDisk(old, Duration.ofSeconds(20));
-    s.client(1).put(1, 11);
-    s.untilAnotherLeads(Duration.ofSeconds(10), old);
-    s.await(s.client(2).put(2, 12));
-    s.run(Duration.ofSeconds(12));
-    s.check();
-  }
+  /** Returns the further scenario files of this backend. */
+  List<String> ownScenarioFiles();
 
-  // A leader that resumes after a pause must not serve a stale read, even though it does not yet
-  // know that it was deposed.
-  @Test
-  default void resumedLeaderServesNoStaleRead() {
-    Scenario s = group();
-    s.await(s.client(1).put(1, 10));
-    SimNode old = s.leader();
-    s.pause(old);
-    s.untilAnotherLeads(Duration.ofSeconds(5), old);
-    s.await(s.client(2).put(1, 11));
-    s.cluster().nodes().stream()
-        .filter(node -> node != old)
-        .forEach(node -> s.happens("cut " + node.id() + " c1"));
-    Pending read = s.client(1).get(1);
-    s.resume(old);
-    s.run(Duration.ofMillis(200));
-    s.heal();
-    s.await(read);
-    assertThat(read.value()).isEqualTo(11);
-    s.check();
-  }
-
-  @Test
-  default void concurrentRecoveriesInAnIdleGroupDoNotDeadlock() {
-    Scenario s = Scenario.of(withDefaults()).nodes(5).start();
-    s.await(s.client(1).put(1, 1));
-    s.run(Duration.ofSeconds(20));
-    List<SimNode> lost = List.of(s.follower(1), s.follower(2));
-    lost.forEach(SimNode::loseDisk);
-    s.heal();
-    s.run(Duration.ofSeconds(2));
-    assertThat(lost)
-        .allMatch(node -> Objects.requireNonNull(node.status()).role() == Role.FOLLOWER);
-    s.check();
+  @Override
+  default List<String> scenarioFiles() {
+    List<String> files = new ArrayList<>(QuorumContract.super.scenarioFiles());
+    files.addAll(List.of("quorum/failover", "quorum/log-repair"));
+    files.addAll(ownScenarioFiles());
+    return files;
   }
 
   @Test

@@ -4,8 +4,11 @@ package io.quorate.sim.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.scenario.Scenario;
+import io.quorate.sim.script.ScenarioSuite;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -16,9 +19,8 @@ public interface QuorumContract
     extends BackendContract,
         PreferredLeaderContract.WithQuorum,
         SleepContract.WithQuorum,
-        FullDiskContract,
-        MemberStories,
-        DisasterRecoveryScenarios {
+        DisasterRecoveryScenarios,
+        ScenarioSuite {
   /**
    * Returns a backend that sends entries one by one, so that a restart can occur between two
    * entries.
@@ -33,6 +35,23 @@ public interface QuorumContract
   @Override
   default Scenario group() {
     return Scenario.of(withDefaults()).seed(7).start();
+  }
+
+  @Override
+  default List<String> scenarioFiles() {
+    return List.of("quorum/membership", "quorum/full-disks", "quorum/lost-entries");
+  }
+
+  @Override
+  default Scenario.Builder setup(String name) {
+    return switch (name) {
+      case "defaults" -> Scenario.of(withDefaults());
+      case "single-entries" -> Scenario.of(withSingleEntries());
+      case "frequent-snapshots" ->
+          Scenario.of(withDefaults())
+              .limits(SmallLimits.of(3_000, 2, RuntimeLimits.DEFAULT.tailBytesMax()));
+      default -> throw new IllegalArgumentException("unknown setup " + name);
+    };
   }
 
   @Test
@@ -73,25 +92,9 @@ public interface QuorumContract
   }
 
   @Test
-  default void aSecondRestartProvesNothing() {
-    restartTwiceAfter("lose-tail");
-  }
-
-  /** Runs {@link LostMemoryStories#aSecondRestartProvesNothing} with three seeds. */
-  default void restartTwiceAfter(String fault) {
-    for (long seed = 1; seed <= 3; seed++) {
-      Scenario s = Scenario.of(withSingleEntries()).seed(seed).start();
-      LostMemoryStories.aSecondRestartProvesNothing(s, fault);
-    }
-  }
-
-  @Test
-  @Tag("full")
-  default void leaderThatCannotHearTheIntactCopyIsReplaced() {
-    for (int seed = 1; seed <= 8; seed++) {
-      DamagedLogStories.leaderCannotHearTheIntactCopy(
-          Scenario.of(withDefaults()).nodes(seed <= 4 ? 3 : 5).seed(seed).start());
-    }
+  default void deletesPassRefusedCommandsOnFullDisks() {
+    FullDiskDeletesScenario.run(withDefaults(), 3);
+    FullDiskDeletesScenario.run(withDefaults(), 1);
   }
 
   @Test

@@ -4,8 +4,10 @@ package io.quorate.sim.mutant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.sim.script.ScenarioSuite;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -55,15 +57,24 @@ public record MutantCase(SourceMutant mutant, Detector detector, String found) {
               .isNull();
         }
       }
-      case TestMethod(Class<?> test, String method) -> {
-        assertThat(SourceMutant.findTestMethod(test, method).isAnnotationPresent(Test.class))
-            .as("%s must have @Test, so that it also runs on the unmodified code", method)
-            .isTrue();
-        assertThat(mutant.tell(test, method))
-            .as("failure message of %s for the mutant \"%s\"", method, mutant)
-            .isNotNull()
-            .contains(found);
-      }
+      case TestMethod(Class<?> test, String method) ->
+          assertThat(mutant.runTest(test, method))
+              .as("failure message of %s for the mutant \"%s\"", method, mutant)
+              .isNotNull()
+              .contains(found);
+    }
+  }
+
+  /** Asserts that the test exists, and that it also runs on the unmodified code. */
+  void checkDetector() throws ReflectiveOperationException {
+    if (detector instanceof TestMethod(Class<?> test, String name)) {
+      Optional<Method> method = SourceMutant.findTestMethod(test, name);
+      boolean runs =
+          method.isPresent()
+              ? method.get().isAnnotationPresent(Test.class)
+              : MutantLoader.newInstance(test) instanceof ScenarioSuite suite
+                  && suite.hasScenario(name);
+      assertThat(runs).as("%s has the test or scenario %s", test.getSimpleName(), name).isTrue();
     }
   }
 

@@ -31,6 +31,14 @@ public interface MutantSuite {
     assertThat(mutants()).allSatisfy(each -> assertThat(each.mutant().sources()).isNotEmpty());
   }
 
+  /** Checks that the test of each mutant exists. Runs nothing. */
+  @Test
+  default void detectingTestsExist() throws ReflectiveOperationException {
+    for (MutantCase each : mutants()) {
+      each.checkDetector();
+    }
+  }
+
   /** Returns one test for each mutant, named after it. */
   @TestFactory
   @Tag("full")

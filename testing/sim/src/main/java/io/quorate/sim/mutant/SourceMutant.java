@@ -12,11 +12,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,7 +86,7 @@ public final class SourceMutant {
   /**
    * Returns a case in which a test must fail on this mutant, and pass on the unmodified code.
    *
-   * @param method the name of a test method without parameters
+   * @param method the name of a test method without parameters, or of a scenario of that suite
    * @param found a substring of the expected failure message
    */
   public MutantCase failsTest(Class<?> test, String method, String found) {
@@ -150,29 +152,30 @@ public final class SourceMutant {
   }
 
   /** Finds a test method that the class declares or inherits. */
-  static Method findTestMethod(Class<?> test, String method) throws NoSuchMethodException {
-    for (Method own : test.getDeclaredMethods()) {
-      if (own.getName().equals(method)) {
-        return own;
-      }
-    }
-    return test.getMethod(method);
+  static Optional<Method> findTestMethod(Class<?> test, String name) {
+    return Stream.concat(Stream.of(test.getDeclaredMethods()), Stream.of(test.getMethods()))
+        .filter(method -> method.getName().equals(name))
+        .findFirst();
   }
 
   /**
-   * Compiles the mutant and runs a test method on it, in a separate class loader.
+   * Compiles the mutant and runs a test method or a scenario on it, in a separate class loader.
    *
    * @return the failure message, or null if the test passed
    * @throws AssertionError if a replacement does not apply or does not compile
    */
-  public @Nullable String tell(Class<?> test, String method) {
+  public @Nullable String runTest(Class<?> test, String method) {
     return runIsolated(
         test,
         object -> {
-          Method testMethod = findTestMethod(object.getClass(), method);
-          testMethod.setAccessible(true);
+          Method testMethod = findTestMethod(object.getClass(), method).orElse(null);
           try (var _ = object instanceof AutoCloseable fixture ? fixture : null) {
-            testMethod.invoke(object);
+            if (testMethod == null) {
+              object.getClass().getMethod("runScenario", String.class).invoke(object, method);
+            } else {
+              testMethod.setAccessible(true);
+              testMethod.invoke(object);
+            }
             return null;
           } catch (InvocationTargetException e) {
             if (e.getCause() instanceof AssertionError failed) {

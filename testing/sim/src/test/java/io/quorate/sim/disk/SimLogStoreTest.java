@@ -135,7 +135,7 @@ final class SimLogStoreTest extends LogStoreContract {
     SourceMutant mutant =
         named("trust the page cache after a failed sync")
             .replace(SimLogStore.class, "disk.persistCachedWrites();", "");
-    assertThat(mutant.tell(SimLogStoreTest.class, "recoveryRewritesEntriesAfterFailedSync"))
+    assertThat(mutant.runTest(SimLogStoreTest.class, "recoveryRewritesEntriesAfterFailedSync"))
         .contains("last slot after power loss");
   }
 

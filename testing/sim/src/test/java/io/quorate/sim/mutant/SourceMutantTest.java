@@ -94,8 +94,8 @@ final class SourceMutantTest {
     SourceMutant mutant =
         SourceMutant.named("no link check").replace(SimDisk.class, CHECK, NO_CHECK);
 
-    assertThat(mutant.tell(GapScenario.class, "writeWithGap")).contains("outcome of the write");
-    assertThat(SourceMutant.named("nothing").tell(GapScenario.class, "writeWithGap")).isNull();
+    assertThat(mutant.runTest(GapScenario.class, "writeWithGap")).contains("outcome of the write");
+    assertThat(SourceMutant.named("nothing").runTest(GapScenario.class, "writeWithGap")).isNull();
   }
 
   @Test
@@ -116,8 +116,9 @@ final class SourceMutantTest {
     SourceMutant mutant =
         SourceMutant.named("nothing is whole")
             .replace(SimDisk.class, "return Arrays.equals(entry.frame(), frame);", "return false;");
-    assertThat(mutant.tell(GapScenario.class, "writeWithoutGap")).contains("the entry is whole");
-    assertThat(SourceMutant.named("nothing").tell(GapScenario.class, "writeWithoutGap")).isNull();
+    assertThat(mutant.runTest(GapScenario.class, "writeWithoutGap")).contains("the entry is whole");
+    assertThat(SourceMutant.named("nothing").runTest(GapScenario.class, "writeWithoutGap"))
+        .isNull();
   }
 
   @Test
