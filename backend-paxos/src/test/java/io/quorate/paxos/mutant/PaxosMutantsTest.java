@@ -8,6 +8,7 @@ import io.quorate.paxos.protocol.AcceptTest;
 import io.quorate.paxos.protocol.LeaderTest;
 import io.quorate.paxos.protocol.LeaseTest;
 import io.quorate.paxos.protocol.LostTruncationTest;
+import io.quorate.paxos.protocol.PaxosLeaderTest;
 import io.quorate.paxos.protocol.PaxosLogCompactorTest;
 import io.quorate.paxos.protocol.PromiseTest;
 import io.quorate.paxos.protocol.ProposerTest;
@@ -17,8 +18,8 @@ import io.quorate.sim.Simulation;
 import io.quorate.sim.mutant.MembershipMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
+import io.quorate.sim.mutant.QuorumMutants;
 import io.quorate.sim.mutant.RuleMutants;
-import io.quorate.sim.mutant.RuntimeMutants;
 import io.quorate.sim.mutant.SourceMutant;
 import io.quorate.sim.rule.Rule;
 import java.time.Duration;
@@ -43,12 +44,11 @@ final class PaxosMutantsTest implements MutantSuite {
 
   @Override
   public List<MutantCase> mutants() {
+    return QuorumMutants.with(PaxosWorlds.swarm(), PaxosScenariosTest.class, ownMutants());
+  }
+
+  private static List<MutantCase> ownMutants() {
     return List.of(
-        RuntimeMutants.ownClockTrusted()
-            .failsTest(
-                PaxosScenariosTest.class,
-                "aLeaderThatStartedTwoDaysAheadKeepsTheTime",
-                "ahead of the true time"),
         named("keep the backoff after an election")
             .replace("ElectionTimer", "onElected() {\n    timedOutAttempts = 0;", "onElected() {")
             .failsTest(
@@ -87,11 +87,6 @@ final class PaxosMutantsTest implements MutantSuite {
                 PaxosScenariosTest.class,
                 "leaderWithUnrepairableEntryTransfersLeadership",
                 "the new member has caught up"),
-        MembershipMutants.laggingVoterIgnored()
-            .failsTest(
-                PaxosScenariosTest.class,
-                "slowFollowerLagStaysBounded",
-                "lag of the slower follower"),
         MembershipMutants.compactPastSentSnapshot()
             .failsTest(
                 PaxosLogCompactorTest.class, "retainsLogAfterSentSnapshot", "first retained slot"),
@@ -430,7 +425,7 @@ final class PaxosMutantsTest implements MutantSuite {
                 "keep the lease after a leadership transfer (rule: Drop the lease on a"
                     + " leadership transfer)")
             .replace("LeaderCoordinator", "rounds.disableLease();", "")
-            .failsTest(LeaseTest.class, "leadershipTransferEndsLease", ""),
+            .failsTest(PaxosLeaderTest.class, "leadershipTransferEndsLease", ""),
         named(
                 "forget a granted lease on restart (rule: Wait for lease expiry before"
                     + " promising)")
@@ -448,11 +443,6 @@ final class PaxosMutantsTest implements MutantSuite {
                 "from.equals(state.leader()) && !config.leases().reads()",
                 "from.equals(state.leader())")
             .failsTest(LeaseTest.class, "latePrepareOfLeaderDoesNotEndLease", ""),
-        MembershipMutants.learnersVote()
-            .failsTest(
-                PaxosScenariosTest.class,
-                "learnersHaveNoVote",
-                "only one of three voters has the entry"),
         // These mutants fail only with a rare message order or fault.
         lostTruncationTrusted().failsSeeds(LOST_DISK_WRITES, 6, 150, "committed"),
         fetchedVotesLearned()

@@ -6,7 +6,6 @@ import static io.quorate.paxos.protocol.PaxosFixture.N2;
 import static io.quorate.paxos.protocol.PaxosFixture.N3;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.ReadConsistency;
 import io.quorate.api.Role;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.MemberChange;
@@ -57,36 +56,12 @@ public final class LeaderTest {
     assertThat(f.persist().status().commitSlot()).isEqualTo(f.status().lastSlot());
   }
 
-  @Test // Rule: Confirm leadership after a read arrives
-  public void readWaitsForNewHeartbeatRound() {
-    PaxosFixture f = PaxosFixture.ofThree().becomeLeader();
-    long last = f.status().lastSlot();
-    f.receiveAccepted(N2, last);
-    long early = f.lastSentTo(N2, Heartbeat.class).round();
-    long read = f.read(ReadConsistency.LINEARIZABLE);
-    long ballot = f.status().epoch();
-    f.receive(N2, new Accepted(ballot, last, List.of(), early, false));
-    assertThat(f.out().readSlots).isEmpty();
-    long round = f.lastSentTo(N2, Heartbeat.class).round();
-    f.receive(N2, new Accepted(ballot, last, List.of(), round, false));
-    assertThat(f.out().readSlots).containsEntry(read, last);
-  }
-
   @Test
   public void preemptedLeaderRetriesWithHigherBallot() {
     PaxosFixture f = PaxosFixture.ofThree().becomeLeader();
     f.receive(N3, new Nack(f.status().epoch(), 9));
     assertThat(f.status().role()).isEqualTo(Role.CANDIDATE);
     assertThat(f.lastSentTo(N2, Prepare.class).ballot()).isEqualTo(10);
-  }
-
-  @Test
-  public void transferWaitsForTargetToCatchUp() {
-    PaxosFixture f = PaxosFixture.ofThree().becomeLeader();
-    f.step(new Event.Admin(1, new AdminCommand.TransferLeadership(N3)));
-    assertThat(f.sentTo(N3, TakeOver.class)).isEmpty();
-    f.receiveAccepted(N3, f.status().lastSlot());
-    assertThat(f.sentTo(N3, TakeOver.class)).hasSize(1);
   }
 
   @Test // Rule: Commit a membership change only after a quorum has all preceding entries

@@ -6,13 +6,9 @@ import static io.quorate.paxos.protocol.PaxosFixture.N2;
 import static io.quorate.paxos.protocol.PaxosFixture.N3;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.ReadConsistency;
-import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Event;
-import io.quorate.core.protocol.RefusalCode;
 import io.quorate.paxos.PaxosConfig;
 import io.quorate.paxos.PaxosConfig.Leases;
-import io.quorate.paxos.message.PaxosMessage.Accepted;
 import io.quorate.paxos.message.PaxosMessage.Heartbeat;
 import io.quorate.paxos.message.PaxosMessage.Nack;
 import io.quorate.paxos.message.PaxosMessage.Prepare;
@@ -20,7 +16,6 @@ import io.quorate.paxos.message.PaxosMessage.Promise;
 import io.quorate.paxos.message.PaxosMessage.RecoveryRequest;
 import io.quorate.paxos.message.PaxosMessage.RecoveryResponse;
 import io.quorate.paxos.message.PaxosMessage.TakeOver;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests lease reads and the rules that make them safe. */
@@ -32,53 +27,8 @@ public final class LeaseTest {
     return PaxosFixture.ofGroup(3).config(LEASES).start();
   }
 
-  /** Returns a leader that has committed its entire log. */
-  private static PaxosFixture leader() {
-    PaxosFixture f = group().becomeLeader();
-    return f.receiveAccepted(N2, f.status().lastSlot());
-  }
-
-  private static void acknowledgeLastRound(PaxosFixture f) {
-    long round = f.lastSentTo(N2, Heartbeat.class).round();
-    f.receive(N2, new Accepted(f.status().epoch(), f.status().lastSlot(), List.of(), round, false));
-  }
-
   private static boolean grantsPromise(PaxosFixture f, Prepare request) {
     return !f.receive(N3, request).persist().sentTo(N3, Promise.class).isEmpty();
-  }
-
-  @Test
-  public void leaseReadsAreOffByDefault() {
-    PaxosFixture f = PaxosFixture.ofThree().becomeLeader();
-    long read = f.read(ReadConsistency.LEASE);
-    assertThat(f.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.UNSUPPORTED);
-  }
-
-  @Test // The lease starts when the heartbeat is sent.
-  public void servesLeaseReadsLocallyUntilExpiry() {
-    PaxosFixture f = leader().tick().advanceClock(20);
-    acknowledgeLastRound(f);
-    // It is now 134 ms after the heartbeat, just within the 135 ms lease (150 ms minus 10% drift).
-    f.advanceClock(114);
-    long within = f.read(ReadConsistency.LEASE);
-    assertThat(f.out().readSlots).containsKey(within);
-    f.advanceClock(1);
-    long after = f.read(ReadConsistency.LEASE);
-    assertThat(f.out().readSlots).doesNotContainKey(after);
-    acknowledgeLastRound(f);
-    assertThat(f.out().readSlots).as("falls back to a heartbeat round").containsKey(after);
-  }
-
-  @Test // Rule: Drop the lease on a leadership transfer
-  public void leadershipTransferEndsLease() {
-    PaxosFixture f = leader();
-    f.step(new Event.Admin(1, new AdminCommand.TransferLeadership(N2)));
-    acknowledgeLastRound(f);
-    assertThat(f.sentTo(N2, TakeOver.class)).hasSize(1);
-    f.tick();
-    acknowledgeLastRound(f);
-    long read = f.read(ReadConsistency.LEASE);
-    assertThat(f.out().readSlots).doesNotContainKey(read);
   }
 
   @Test // Rule: Drop the lease on a leadership transfer

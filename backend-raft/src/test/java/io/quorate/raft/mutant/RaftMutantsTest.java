@@ -8,6 +8,7 @@ import io.quorate.raft.protocol.CommitMarkerRestartTest;
 import io.quorate.raft.protocol.ElectionTest;
 import io.quorate.raft.protocol.LeaseVoteTest;
 import io.quorate.raft.protocol.MemberChangeTest;
+import io.quorate.raft.protocol.RaftLeaderTest;
 import io.quorate.raft.protocol.ReadTest;
 import io.quorate.raft.protocol.RepairTest;
 import io.quorate.raft.protocol.RestartTest;
@@ -19,6 +20,7 @@ import io.quorate.sim.mutant.MembershipMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.OutboxMutants;
+import io.quorate.sim.mutant.QuorumMutants;
 import io.quorate.sim.mutant.RuleMutants;
 import io.quorate.sim.mutant.RuntimeMutants;
 import io.quorate.sim.mutant.SourceMutant;
@@ -54,12 +56,17 @@ final class RaftMutantsTest implements MutantSuite {
 
   @Override
   public List<MutantCase> mutants() {
+    return QuorumMutants.with(RaftWorlds.swarm(), RaftScenariosTest.class, ownMutants());
+  }
+
+  private static List<MutantCase> ownMutants() {
     return List.of(
-        RuntimeMutants.ownClockTrusted()
+        named("order survivors by the length of their logs")
+            .replace("ForcedRecovery", "backend.logEpoch(endingAt(recovered, head))", "0")
             .failsTest(
                 RaftScenariosTest.class,
-                "aLeaderThatStartedTwoDaysAheadKeepsTheTime",
-                "ahead of the true time"),
+                "deposedLeaderWithLongerLogIsNotChosen",
+                "lacks the acknowledged write"),
         RuntimeMutants.jumpWithinEpoch()
             .failsTest(
                 RaftScenariosTest.class, "timeCatchesUpOnceAMajorityAgrees", "only in a new epoch"),
@@ -73,11 +80,6 @@ final class RaftMutantsTest implements MutantSuite {
                 RaftScenariosTest.class,
                 "leaderWithUnrepairableEntryTransfersLeadership",
                 "the new member has caught up"),
-        MembershipMutants.laggingVoterIgnored()
-            .failsTest(
-                RaftScenariosTest.class,
-                "slowFollowerLagStaysBounded",
-                "lag of the slower follower"),
         MembershipMutants.compactPastSentSnapshot()
             .failsTest(SnapshotTest.class, "retainsLogAfterSentSnapshot", "first retained slot"),
         named("finish the transfer of an outdated snapshot")
@@ -91,11 +93,6 @@ final class RaftMutantsTest implements MutantSuite {
                 RepairTest.class,
                 "snapshotRestoresCorruptConfiguration",
                 "members after the snapshot"),
-        MembershipMutants.learnersVote()
-            .failsTest(
-                RaftScenariosTest.class,
-                "learnersHaveNoVote",
-                "only one of three voters has the entry"),
         MembershipMutants.removedReplicaKeepsRunning()
             .failsTest(
                 RaftScenariosTest.class,
@@ -172,7 +169,7 @@ final class RaftMutantsTest implements MutantSuite {
                 "membershipChangeWaitsForCommitInCurrentTerm",
                 "OVERLOADED"),
         MembershipMutants.twoChangesAtOnce()
-            .failsTest(MemberChangeTest.class, "allowsOneMembershipChangeAtATime", "OVERLOADED"),
+            .failsTest(RaftLeaderTest.class, "allowsOneMembershipChangeAtATime", "OVERLOADED"),
         // Violates dissertation §4.2.3.
         named(
                 "adopt the term of a removed replica (rule: Reject candidates while the leader"

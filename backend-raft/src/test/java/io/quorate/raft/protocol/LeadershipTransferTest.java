@@ -2,13 +2,11 @@
 
 package io.quorate.raft.protocol;
 
-import static io.quorate.raft.protocol.RaftFixture.N1;
 import static io.quorate.raft.protocol.RaftFixture.N2;
 import static io.quorate.raft.protocol.RaftFixture.N3;
 import static io.quorate.raft.protocol.RaftFixture.append;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.raft.message.RaftMessage.AppendOk;
 import io.quorate.raft.message.RaftMessage.RequestVote;
@@ -18,24 +16,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests leadership transfer (dissertation §3.10), on request and after a disk stall. */
 class LeadershipTransferTest {
-  /**
-   * Raft dissertation §3.10: the leader stops proposing, catches the target up, and sends
-   * TimeoutNow.
-   */
-  @Test
-  void sendsTimeoutNowWhenTargetHasCaughtUp() {
-    RaftFixture leader =
-        RaftFixture.ofThree().start().becomeLeaderAndCommit().propose("x").persist();
-    leader.transfer(N2);
-    assertThat(leader.isSaturated()).isTrue();
-    assertThat(leader.sentTo(N2, TimeoutNow.class)).isEmpty();
-    leader.propose("late");
-    assertThat(leader.out().rejected.get(0).leader()).isEqualTo(N2);
-    leader.acknowledge(N2, 3);
-    assertThat(leader.sentTo(N2, TimeoutNow.class)).containsExactly(new TimeoutNow(1));
-    leader.acknowledge(N2, 3);
-    assertThat(leader.sentTo(N2, TimeoutNow.class)).as("sent only once").hasSize(1);
-  }
 
   /** Raft dissertation §3.10: the target starts an election immediately, without a pre-vote. */
   @Test
@@ -68,6 +48,7 @@ class LeadershipTransferTest {
   void completesAdminRequestAfterTransfer() {
     RaftFixture leader = RaftFixture.ofThree().start().becomeLeaderAndCommit();
     long request = leader.transfer(N2);
+    assertThat(leader.sentTo(N2, TimeoutNow.class)).containsExactly(new TimeoutNow(1));
     leader.receive(N2, new RequestVote(2, 2, 1, true, 0)).persist();
     assertThat(leader.status().role()).isEqualTo(Role.FOLLOWER);
     assertThat(leader.out().adminResults).containsEntry(request, "done");
@@ -88,29 +69,6 @@ class LeadershipTransferTest {
     assertThat(leader.isSaturated()).isFalse();
     leader.propose("goes on");
     assertThat(leader.status().lastSlot()).isEqualTo(3);
-  }
-
-  /**
-   * If no transfer target is given, the leader chooses the most up-to-date follower. Invalid
-   * transfer requests are rejected.
-   */
-  @Test
-  void defaultsToMostUpToDateFollower() {
-    RaftFixture leader =
-        RaftFixture.ofThree().start().becomeLeaderAndCommit().propose("x").persist();
-    leader.acknowledge(N3, 3).acknowledge(N2, 2);
-    leader.transfer(null);
-    assertThat(leader.sentTo(N3, TimeoutNow.class)).hasSize(1);
-    long again = leader.transfer(N2);
-    assertThat(leader.out().adminResults).containsEntry(again, "OVERLOADED");
-    long self = leader.transfer(N1);
-    assertThat(leader.out().adminResults).containsEntry(self, "done");
-    RaftFixture other = RaftFixture.ofThree().start().becomeLeaderAndCommit();
-    long unknown = other.transfer(NodeId.of("n9"));
-    assertThat(other.out().adminResults).containsEntry(unknown, "UNSUPPORTED");
-    RaftFixture follower = RaftFixture.ofThree().start();
-    long notLeader = follower.transfer(N2);
-    assertThat(follower.out().adminResults).containsEntry(notLeader, "NOT_LEADER");
   }
 
   @Test

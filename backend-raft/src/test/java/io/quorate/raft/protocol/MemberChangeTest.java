@@ -16,7 +16,6 @@ import io.quorate.core.group.MemberChange;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.EntryKind;
 import io.quorate.raft.message.RaftMessage.AppendEntries;
-import io.quorate.raft.message.RaftMessage.AppendOk;
 import io.quorate.raft.message.RaftMessage.PreVote;
 import io.quorate.raft.message.RaftMessage.PreVoteReply;
 import io.quorate.raft.message.RaftMessage.RequestVote;
@@ -109,21 +108,6 @@ public final class MemberChangeTest {
     assertThat(leader.status().lastSlot()).as("n1 is only marked as leaving").isEqualTo(3);
     assertThat(leader.sentTo(N2, TimeoutNow.class)).hasSize(1);
     assertThat(leader.sentTo(N3, TimeoutNow.class)).isEmpty();
-  }
-
-  /**
-   * Only one membership change runs at a time, because an uncommitted change may still be rolled
-   * back.
-   */
-  @Test
-  public void allowsOneMembershipChangeAtATime() {
-    RaftFixture leader = RaftFixture.ofThree().start().becomeLeaderAndCommit();
-    leader.change(LEARNER);
-    long second = leader.change(new MemberChange.Remove(N4));
-    assertThat(leader.out().adminResults).containsEntry(second, "OVERLOADED");
-    leader.receive(N4, new AppendOk(1, 3, 0, false, false)).persist().acknowledge(N2, 3);
-    leader.change(new MemberChange.Remove(N4));
-    assertThat(Configuration.decode(leader.entry(4).body()).has(N4)).isFalse();
   }
 
   /**

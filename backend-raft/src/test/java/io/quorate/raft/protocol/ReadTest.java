@@ -9,23 +9,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.raft.RaftConfig;
-import io.quorate.raft.RaftConfig.Safeguards;
 import io.quorate.raft.message.RaftMessage.AppendEntries;
 import io.quorate.raft.message.RaftMessage.AppendOk;
 import io.quorate.raft.message.RaftMessage.ReadIndex;
 import io.quorate.raft.message.RaftMessage.ReadIndexReply;
-import io.quorate.raft.message.RaftMessage.StaleTerm;
-import io.quorate.raft.message.RaftMessage.TimeoutNow;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests linearizable, lease and bounded reads (paper §8; dissertation §6.4, §6.4.1). */
+/** Tests linearizable and bounded reads (paper §8; dissertation §6.4). */
 public class ReadTest {
   private static final ReadConsistency LINEARIZABLE = ReadConsistency.LINEARIZABLE;
-  private static final RaftConfig LEASES =
-      RaftConfig.defaults().with(new Safeguards(true, true, true, 0.1));
 
   private static RaftFixture acknowledgeRound(RaftFixture leader, long round) {
     return leader.receive(
@@ -33,29 +27,8 @@ public class ReadTest {
         new AppendOk(leader.status().epoch(), leader.status().commitSlot(), round, false, false));
   }
 
-  private static RaftFixture leaderWithLeases() {
-    RaftFixture replica = RaftFixture.ofThree().config(LEASES).start().advanceClock(200);
-    return replica.becomeLeaderAndCommit().tick();
-  }
-
   private static long lastRound(RaftFixture leader) {
     return leader.lastSentTo(N2, AppendEntries.class).round();
-  }
-
-  /**
-   * Raft dissertation §6.4, steps 2 to 4: the leader records the commit slot, then waits for a
-   * heartbeat round.
-   */
-  @Test
-  void readWaitsForHeartbeatRound() {
-    RaftFixture leader = RaftFixture.ofThree().start().becomeLeaderAndCommit();
-    long read = leader.read(LINEARIZABLE);
-    assertThat(leader.out().readSlots).isEmpty();
-    assertThat(leader.sentTo(N3, AppendEntries.class)).hasSize(1);
-    leader.propose("later").persist().acknowledge(N2, 3);
-    assertThat(leader.status().commitSlot()).isEqualTo(3);
-    acknowledgeRound(leader, lastRound(leader));
-    assertThat(leader.out().readSlots).containsEntry(read, 2L);
   }
 
   /**
@@ -75,54 +48,6 @@ public class ReadTest {
     assertThat(leader.out().readSlots).as("needs a heartbeat round after the commit").isEmpty();
     acknowledgeRound(leader, lastRound(leader));
     assertThat(leader.out().readSlots).containsEntry(read, 4L);
-  }
-
-  /**
-   * One heartbeat round confirms leadership for all pending reads. Reads that arrive during that
-   * round wait for the next one (Raft dissertation §6.4).
-   */
-  @Test
-  void concurrentReadsShareHeartbeatRound() {
-    RaftFixture leader = RaftFixture.ofThree().start().becomeLeaderAndCommit();
-    leader.read(LINEARIZABLE);
-    long first = lastRound(leader);
-    leader.read(LINEARIZABLE);
-    leader.read(LINEARIZABLE);
-    assertThat(leader.sentTo(N2, AppendEntries.class)).as("one round in flight").hasSize(1);
-    acknowledgeRound(leader, first);
-    assertThat(leader.out().readSlots).containsOnlyKeys(1L);
-    assertThat(leader.sentTo(N2, AppendEntries.class)).as("the next round has started").hasSize(2);
-    acknowledgeRound(leader, lastRound(leader));
-    assertThat(leader.out().readSlots).containsOnlyKeys(1L, 2L, 3L);
-  }
-
-  /** A linearizable read must wait for a heartbeat round that starts after the read has arrived. */
-  @Test
-  void earlierRoundDoesNotConfirmRead() {
-    RaftFixture leader = RaftFixture.ofThree().start().becomeLeaderAndCommit().tick();
-    long before = lastRound(leader);
-    long read = leader.read(LINEARIZABLE);
-    acknowledgeRound(leader, before);
-    assertThat(leader.out().readSlots).isEmpty();
-    acknowledgeRound(leader, before + 1);
-    assertThat(leader.out().readSlots).containsKey(read);
-  }
-
-  @Test
-  void lostRoundIsConfirmedByTheNextHeartbeat() {
-    RaftFixture leader = RaftFixture.ofThree().start().becomeLeaderAndCommit();
-    long read = leader.read(LINEARIZABLE);
-    leader.tick();
-    acknowledgeRound(leader, lastRound(leader));
-    assertThat(leader.out().readSlots).containsKey(read);
-  }
-
-  @Test
-  void deposedLeaderRejectsPendingReads() {
-    RaftFixture leader = RaftFixture.ofThree().start().becomeLeaderAndCommit();
-    long read = leader.read(LINEARIZABLE);
-    leader.receive(N3, new StaleTerm(9));
-    assertThat(leader.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.NOT_LEADER);
   }
 
   /**
@@ -210,51 +135,6 @@ public class ReadTest {
     RaftFixture alone = RaftFixture.ofGroup(1).start().tick().persist().persist();
     long read = alone.read(LINEARIZABLE);
     assertThat(alone.out().readSlots).containsEntry(read, 2L);
-  }
-
-  @Test
-  void leaseReadsAreOffByDefault() {
-    RaftFixture leader = RaftFixture.ofThree().start().becomeLeaderAndCommit();
-    long read = leader.read(ReadConsistency.LEASE);
-    assertThat(leader.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.UNSUPPORTED);
-  }
-
-  /**
-   * Raft dissertation §6.4.1: the leader serves reads locally until its lease expires. The lease is
-   * measured from when the heartbeat was sent.
-   */
-  @Test
-  void servesLeaseReadsLocallyUntilExpiry() {
-    RaftFixture leader = leaderWithLeases();
-    leader.advanceClock(20);
-    acknowledgeRound(leader, lastRound(leader));
-    // It is now 134 ms after the heartbeat, just within the 135 ms lease (150 ms minus 10% drift).
-    leader.advanceClock(114);
-    long within = leader.read(ReadConsistency.LEASE);
-    assertThat(leader.out().readSlots).containsKey(within);
-    leader.advanceClock(1);
-    long after = leader.read(ReadConsistency.LEASE);
-    assertThat(leader.out().readSlots).doesNotContainKey(after);
-    acknowledgeRound(leader, lastRound(leader));
-    assertThat(leader.out().readSlots).as("falls back to a heartbeat round").containsKey(after);
-  }
-
-  /**
-   * Starting a leadership transfer disables the leader's lease for the rest of the term (Raft
-   * dissertation §6.4.1).
-   */
-  @Test
-  void leadershipTransferEndsLease() {
-    RaftFixture leader = leaderWithLeases();
-    acknowledgeRound(leader, lastRound(leader));
-    leader.transfer(N2);
-    assertThat(leader.sentTo(N2, TimeoutNow.class)).hasSize(1);
-    for (int i = 0; i < 10; i++) {
-      leader.tick();
-      acknowledgeRound(leader, lastRound(leader));
-    }
-    long read = leader.read(ReadConsistency.LEASE);
-    assertThat(leader.out().readSlots).doesNotContainKey(read);
   }
 
   /**

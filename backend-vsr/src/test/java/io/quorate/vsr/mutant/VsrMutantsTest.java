@@ -9,6 +9,7 @@ import io.quorate.sim.mutant.MembershipMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.OutboxMutants;
+import io.quorate.sim.mutant.QuorumMutants;
 import io.quorate.sim.mutant.RuleMutants;
 import io.quorate.sim.mutant.RuntimeMutants;
 import io.quorate.sim.mutant.SourceMutant;
@@ -48,12 +49,14 @@ final class VsrMutantsTest implements MutantSuite {
 
   @Override
   public List<MutantCase> mutants() {
+    return QuorumMutants.with(VsrWorlds.swarm(), VsrScenariosTest.class, ownMutants());
+  }
+
+  private static List<MutantCase> ownMutants() {
     return List.of(
-        RuntimeMutants.ownClockTrusted()
-            .failsTest(
-                VsrScenariosTest.class,
-                "aLeaderThatStartedTwoDaysAheadKeepsTheTime",
-                "ahead of the true time"),
+        named("keep a restored group in the first configuration term")
+            .replace("GroupConfiguration", "if (view < VIEW_RANGE_SIZE ||", "if (true ||")
+            .failsSeeds(QuorumMutants.disasters(VsrWorlds.swarm()), 1, 10, "no progress"),
         commitMarkerBelieved()
             .failsSeeds(LONG_RANDOM_FAULTS, 242, 150, "is excluded from the quorum"),
         // The target is the superblock's list of missing ops.
@@ -89,11 +92,6 @@ final class VsrMutantsTest implements MutantSuite {
                 MemberChangeTest.class,
                 "learnerInALaterViewNotifiesThePrimary",
                 "the notification of the primary"),
-        MembershipMutants.laggingVoterIgnored()
-            .failsTest(
-                VsrScenariosTest.class,
-                "slowFollowerLagStaysBounded",
-                "lag of the slower follower"),
         MembershipMutants.compactPastSentSnapshot()
             .failsTest(
                 StateTransferTest.class, "retainsLogAfterSentSnapshot", "first retained slot"),
@@ -110,11 +108,6 @@ final class VsrMutantsTest implements MutantSuite {
                     + " ops before starting a view)")
             .replace("DoViewChangeCollector", "!log.membersUnread()", "true")
             .failsTest(OpRepairTest.class, "doesNotStartViewWithCorruptConfiguration", "StartView"),
-        MembershipMutants.learnersVote()
-            .failsTest(
-                VsrScenariosTest.class,
-                "learnersHaveNoVote",
-                "only one of three voters has the entry"),
         MembershipMutants.removedReplicaKeepsRunning()
             .failsTest(
                 VsrScenariosTest.class,

@@ -8,7 +8,6 @@ import static io.quorate.vsr.protocol.VsrFixture.summary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.Role;
-import io.quorate.core.protocol.RefusalCode;
 import io.quorate.vsr.message.VsrMessage.Commit;
 import io.quorate.vsr.message.VsrMessage.DoViewChange;
 import io.quorate.vsr.message.VsrMessage.StartView;
@@ -21,23 +20,6 @@ import org.junit.jupiter.api.Test;
  * replica is the primary (VRR §4.2).
  */
 final class LeadershipTransferTest {
-  @Test // The primary stops preparing ops, and steps down once the transfer target has caught up.
-  void transferWaitsForTargetToCatchUp() {
-    VsrFixture n1 = VsrFixture.servingPrimary().propose("x").persist();
-    n1.transfer(N2);
-    assertThat(n1.isSaturated()).isTrue();
-    assertThat(n1.sentTo(N2, StartViewChange.class)).isEmpty();
-    n1.propose("late");
-    assertThat(n1.out().rejected.getFirst().code()).isEqualTo(RefusalCode.NOT_LEADER);
-    assertThat(n1.out().rejected.getFirst().leader()).isEqualTo(N2);
-    n1.acknowledge(N3, 2);
-    assertThat(n1.sentTo(N2, StartViewChange.class)).as("the target has not caught up").isEmpty();
-    n1.acknowledge(N2, 2);
-    assertThat(n1.sentTo(N2, StartViewChange.class))
-        .containsExactly(new StartViewChange(3, 4, true));
-    assertThat(n1.sentTo(N3, StartViewChange.class))
-        .containsExactly(new StartViewChange(3, 4, true));
-  }
 
   // The primary skips ahead to the next view that the target leads, so leadership can be
   // transferred to any voter.
@@ -67,6 +49,9 @@ final class LeadershipTransferTest {
   void completesAdminRequestAfterTransfer() {
     VsrFixture n1 = VsrFixture.servingPrimary();
     long request = n1.transfer(N2);
+    assertThat(n1.sentTo(N2, StartViewChange.class))
+        .isEqualTo(n1.sentTo(N3, StartViewChange.class))
+        .containsExactly(new StartViewChange(3, 4, true));
     assertThat(n1.out().adminResults).isEmpty();
     n1.receive(N2, new StartViewChange(3, 4, false)).persist();
     assertThat(n1.out().adminResults).containsEntry(request, "done");

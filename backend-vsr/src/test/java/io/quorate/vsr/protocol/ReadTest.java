@@ -36,32 +36,6 @@ public final class ReadTest {
     return n1.receive(N2, commit(1, Long.MAX_VALUE, 0)).persist().clearOutputs();
   }
 
-  // To serve a linearizable read, the primary records the commit-number and waits for a new
-  // heartbeat round.
-  @Test
-  void readWaitsForHeartbeatRound() {
-    VsrFixture n1 = VsrFixture.servingPrimary(1);
-    long read = n1.read();
-    assertThat(n1.out().readSlots).isEmpty();
-    assertThat(n1.sentTo(N3, Commit.class)).hasSize(1);
-    n1.propose("later").persist().acknowledge(N3, 3);
-    assertThat(n1.status().commitSlot()).isEqualTo(3);
-    n1.answerHeartbeat(N2, 3);
-    assertThat(n1.out().readSlots).containsEntry(read, 2L);
-  }
-
-  // A linearizable read must wait for a heartbeat round that starts after the read has arrived.
-  @Test
-  void earlierRoundDoesNotConfirmRead() {
-    VsrFixture n1 = VsrFixture.servingPrimary(1).run(50);
-    Commit before = n1.lastSentTo(N2, Commit.class);
-    long read = n1.read();
-    n1.answerHeartbeat(N2, before, 2).answerHeartbeat(N3, before, 2);
-    assertThat(n1.out().readSlots).isEmpty();
-    n1.answerHeartbeat(N2, 2);
-    assertThat(n1.out().readSlots).containsEntry(read, 2L);
-  }
-
   // A new primary may not know which ops its predecessor committed, so it delays reads until it has
   // committed all ops of earlier views.
   @Test
@@ -75,15 +49,6 @@ public final class ReadTest {
     assertThat(n1.out().readSlots).as("needs a new heartbeat round").isEmpty();
     n1.answerHeartbeat(N3, 1);
     assertThat(n1.out().readSlots).as("does not wait for op 3").containsEntry(read, 2L);
-  }
-
-  @Test
-  void viewChangeRejectsPendingReads() {
-    VsrFixture n1 = VsrFixture.servingPrimary(1);
-    long read = n1.read();
-    n1.receive(N2, new Commit(4, 2, 2, 0, 1, Long.MAX_VALUE, 0, 0));
-    assertThat(n1.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.NOT_LEADER);
-    assertThat(n1.out().readSlots).isEmpty();
   }
 
   @Test // A backup sends one ReadIndex request at a time, and ignores replies to earlier requests.
@@ -117,42 +82,6 @@ public final class ReadTest {
     assertThat(n1.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.NOT_LEADER);
     n1.receive(N2, new ReadIndex(1, 1));
     assertThat(n1.wasIgnored(N2, ReadIndex.class)).isTrue();
-  }
-
-  @Test
-  void leaseReadsAreOffByDefault() {
-    VsrFixture n1 = VsrFixture.servingPrimary(1);
-    long read = n1.read(ReadConsistency.LEASE);
-    assertThat(n1.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.UNSUPPORTED);
-  }
-
-  // The primary serves reads locally until its lease expires. The lease is measured from when the
-  // heartbeat was sent.
-  @Test
-  void servesLeaseReadsLocallyUntilExpiry() {
-    VsrFixture n1 = VsrFixture.servingPrimary(LEASES, 1).run(50);
-    n1.advanceClock(20).answerHeartbeat(N2, 2);
-    // It is now 134 ms after the heartbeat, just within the 135 ms lease (half the view-change
-    // timeout minus 10% drift).
-    n1.advanceClock(114);
-    long within = n1.read(ReadConsistency.LEASE);
-    assertThat(n1.out().readSlots).containsEntry(within, 2L);
-    n1.advanceClock(1);
-    long after = n1.read(ReadConsistency.LEASE);
-    assertThat(n1.out().readSlots).doesNotContainKey(after);
-    n1.answerHeartbeat(N2, 2);
-    assertThat(n1.out().readSlots).as("falls back to a heartbeat round").containsKey(after);
-  }
-
-  // The primary gives up its lease during a leadership transfer, because the backups then vote
-  // without waiting for the lease to expire.
-  @Test
-  void leadershipTransferEndsLease() {
-    VsrFixture n1 = VsrFixture.servingPrimary(LEASES, 1).run(50).answerHeartbeat(N2, 2);
-    n1.transfer(N2);
-    assertThat(n1.sentTo(N3, StartViewChange.class)).hasSize(1);
-    long read = n1.read(ReadConsistency.LEASE);
-    assertThat(n1.out().readSlots).doesNotContainKey(read);
   }
 
   @Test // Lease grants are not persisted, so a restarted backup assumes that it just granted one.
@@ -214,16 +143,5 @@ public final class ReadTest {
     long stale = n1.read(ReadConsistency.bounded(Duration.ofMillis(44)));
     assertThat(n1.out().readSlots).containsOnlyKeys(fresh);
     assertThat(n1.out().rejectedReads.get(stale).code()).isEqualTo(RefusalCode.NOT_READY);
-  }
-
-  // The primary measures its staleness from the last heartbeat round that a quorum acknowledged.
-  @Test
-  void boundedReadOnPrimaryRequiresRecentRound() {
-    VsrFixture n1 = VsrFixture.servingPrimary(1).run(50).answerHeartbeat(N3, 2).advanceClock(40);
-    long fresh = n1.read(ReadConsistency.bounded(Duration.ofMillis(40)));
-    long stale = n1.read(ReadConsistency.bounded(Duration.ofMillis(39)));
-    assertThat(n1.out().readSlots).containsOnlyKeys(fresh);
-    n1.answerHeartbeat(N3, 2);
-    assertThat(n1.out().readSlots).as("falls back to a heartbeat round").containsKey(stale);
   }
 }

@@ -2,20 +2,43 @@
 
 package io.quorate.sim.mutant;
 
+import io.quorate.sim.cluster.SimBackend;
+import io.quorate.sim.contract.DisasterRecoveryScenarios;
+import io.quorate.sim.contract.QuorumContract;
 import java.util.List;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Mutants of restore and forced recovery, shared by all disk-based protocols. */
-public final class DisasterRecoveryMutants {
-  private DisasterRecoveryMutants() {}
+/** The mutants that the same tests must detect with each of Raft, VSR and Paxos. */
+public final class QuorumMutants {
+  private QuorumMutants() {}
 
-  /**
-   * Returns the mutants.
-   *
-   * @param seeds runs random disasters, which must detect a mutant within 40 seeds
-   */
-  public static List<MutantCase> foundBy(LongFunction<@Nullable String> seeds) {
+  /** Returns these mutants, followed by a backend's own. */
+  public static List<MutantCase> with(
+      SimBackend backend, Class<? extends QuorumContract> scenarios, List<MutantCase> own) {
+    return Stream.of(foundByScenarios(scenarios), foundByDisasters(disasters(backend)), own)
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  /** Returns a function that runs random restores and forced recoveries with a seed. */
+  public static LongFunction<@Nullable String> disasters(SimBackend backend) {
+    return seed -> DisasterRecoveryScenarios.run(backend, seed).failure();
+  }
+
+  private static List<MutantCase> foundByScenarios(Class<?> test) {
+    return List.of(
+        RuntimeMutants.ownClockTrusted()
+            .failsTest(
+                test, "aLeaderThatStartedTwoDaysAheadKeepsTheTime", "ahead of the true time"),
+        MembershipMutants.laggingVoterIgnored()
+            .failsTest(test, "slowFollowerLagStaysBounded", "lag of the slower follower"),
+        MembershipMutants.learnersVote()
+            .failsTest(test, "learnersHaveNoVote", "only one of three voters has the entry"));
+  }
+
+  private static List<MutantCase> foundByDisasters(LongFunction<@Nullable String> seeds) {
     return List.of(
         SourceMutant.named("do not advance the index in a forced recovery")
             .replace("ForcedRecovery", "head.hash(), floor + 1,", "head.hash(), head.nextIndex(),")
