@@ -116,7 +116,11 @@ final class ScenarioRunner {
       }
       case "await-leader" -> {
         List<SimNode> old = arguments.option("except").map(Arguments::nodes).orElse(List.of());
-        s().untilAnotherLeads(limit(arguments), old.toArray(SimNode[]::new));
+        if (old.isEmpty()) {
+          s().until(() -> s().cluster().leader() != null, limit(arguments), "a leader is elected");
+        } else {
+          s().untilAnotherLeads(limit(arguments), old.toArray(SimNode[]::new));
+        }
       }
       case "await-event" -> {
         String counter = (String) arguments.value();
