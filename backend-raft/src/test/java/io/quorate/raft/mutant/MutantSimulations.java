@@ -13,13 +13,10 @@ import io.quorate.sim.SimScript;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.cluster.SimBackend;
-import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.fault.Fault;
 import io.quorate.sim.fault.FaultKind;
 import io.quorate.sim.net.LinkProfile;
 import io.quorate.sim.objectstore.StoreOptions;
-import io.quorate.sim.scenario.Scenario;
-import io.quorate.sim.workload.KvClient.Pending;
 import io.quorate.sim.workload.WorkloadOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -76,64 +73,6 @@ final class MutantSimulations {
           .failure();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    }
-  }
-
-  /** Corrupts both copies of a committed entry that the third replica never received. */
-  static @Nullable String twoCorruptCopies(long seed) {
-    SimBackend raft = SimBackend.of("raft", r -> new RaftBackend(RaftConfig.defaults()));
-    Scenario s = Scenario.of(raft).seed(seed).start();
-    s.puts(1, 5, 0);
-    SimNode late = s.follower(1);
-    s.crash(late);
-    s.puts(1, 1, 0);
-    // Run only briefly, so that the replicas crash before they persist the commit marker.
-    s.run(Duration.ofMillis(20));
-    long slot = s.leader().disk().lastSlot();
-    for (SimNode node : s.cluster().nodes()) {
-      if (node != late) {
-        s.crash(node);
-        node.disk().rotEntry(slot, 900);
-      }
-    }
-    s.cluster().nodes().forEach(s::restart);
-    s.world().runUntil(s.world().now() + 20_000 * MILLI);
-    return s.world().failure();
-  }
-
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
-  /**
-   * Crashes the only running follower during an fsync, or while it sends messages after the fsync.
-   */
-  static @Nullable String crashDuringSync(long seed) {
-    SimBackend raft = SimBackend.of("raft", r -> new RaftBackend(RaftConfig.defaults()));
-    try {
-      Scenario s = Scenario.of(raft).seed(seed).start();
-      s.puts(1, 2, 0);
-      SimNode absent = s.follower(1);
-      s.crash(absent);
-      List<Pending> writes = new ArrayList<>();
-      for (int effects = 1; effects <= 6; effects++) {
-        s.until(() -> s.cluster().leader() != null, TIMEOUT, "a leader is elected");
-        SimNode leader = s.leader();
-        SimNode follower =
-            s.cluster().nodes().stream()
-                .filter(node -> node != leader && node != absent)
-                .findFirst()
-                .orElseThrow();
-        writes.add(s.client(effects).add(7, 1));
-        s.crashWithin(follower, effects);
-        s.until(() -> !follower.isUp(), TIMEOUT, "the power fails");
-        s.run(Duration.ofMillis(20));
-        s.restart(follower);
-        writes.forEach(s::await);
-      }
-      s.restart(absent);
-      s.check();
-      return null;
-    } catch (AssertionError e) {
-      return e.getMessage();
     }
   }
 

@@ -386,10 +386,9 @@ final class RaftMutantsTest implements MutantSuite {
         RuntimeMutants.fullLeaderStays()
             .failsTest(RaftScenariosTest.class, "aFullLeaderHandsOver", "a new leader replaces"),
         RuntimeMutants.releaseBeforeSync()
-            .failsSeeds(
-                MutantSimulations::crashDuringSync,
-                7,
-                1,
+            .failsTest(
+                RaftScenariosTest.class,
+                "followerCrashDuringSyncLosesNoCommittedEntry",
                 "is not durable on a quorum of n1, n2, n3"),
         // A voter that restarts can vote twice in a term.
         named("vote before persist (rule: Persist before responding)")
@@ -423,7 +422,10 @@ final class RaftMutantsTest implements MutantSuite {
                 "RepairRequestHandler",
                 "response.damaged().add(requested);",
                 "response.absent().add(requested);")
-            .failsSeeds(MutantSimulations::twoCorruptCopies, 3, 1, "discards the committed"),
+            .failsTest(
+                RaftScenariosTest.class,
+                "keepsCommittedEntryWithTwoCorruptCopies",
+                "discards the committed"),
         // These mutants fail only with a rare message order or fault.
         commitMarkerBelieved().failsSeeds(LOST_DISK_WRITES, 16, 150, "is excluded from the quorum"),
         MembershipMutants.groupIdIgnored()

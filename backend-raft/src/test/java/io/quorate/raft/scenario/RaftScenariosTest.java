@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.RaftConfig.Pipeline;
 import io.quorate.raft.RaftConfig.Snapshots;
+import io.quorate.raft.backend.RaftBackend;
 import io.quorate.raft.world.RaftSimPlugin;
 import io.quorate.raft.world.RaftWorlds;
 import io.quorate.sim.cluster.SimBackend;
@@ -58,6 +59,7 @@ public final class RaftScenariosTest implements FailoverContract {
       case "one-by-one" ->
           Scenario.of(
               RaftWorlds.with(defaults.with(new Pipeline(1, 1, 1 << 20, 8, 1 << 20, 1 << 20))));
+      case "no-invariants" -> Scenario.of(SimBackend.of("raft", _ -> new RaftBackend(defaults)));
       case "tiny-snapshots" -> tinySnapshots(1 << 16, 2);
       case "small-chunks" -> tinySnapshots(64, 2);
       case "one-snapshot" -> tinySnapshots(4, 1);

@@ -323,7 +323,7 @@ final class VsrMutantsTest implements MutantSuite {
         RuntimeMutants.releaseBeforeSync()
             .failsTest(
                 VsrScenariosTest.class,
-                "backupCrashDuringSyncSendsNoAck",
+                "followerCrashDuringSyncSendsNoAck",
                 "before persisting that state"),
         // The primary may not have reported its last op yet.
         named(
