@@ -35,10 +35,10 @@ final class SkippedCommandTest {
     try (Session session = await(cluster.client("c1", KvClient.PATIENT).openSession()).join()) {
       cluster.members().forEach(node -> cluster.network().link("c1", node.value()).cut());
       CompletableFuture<Receipt> first =
-          session.submit(ContractTestStateMachine.bytes("tell first"));
+          session.submit(ContractTestStateMachine.bytes("publish first"));
       AtomicReference<byte[]> ticket = new AtomicReference<>();
       CompletableFuture<Receipt> second =
-          session.submitRepeatable(ContractTestStateMachine.bytes("tell second"), ticket::set);
+          session.submitRepeatable(ContractTestStateMachine.bytes("publish second"), ticket::set);
 
       // The first command cannot arrive, so the other client eventually skips it.
       Receipt repeated = await(cluster.client("c2", KvClient.PATIENT).repeat(ticket.get())).join();

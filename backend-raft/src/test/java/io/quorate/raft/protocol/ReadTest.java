@@ -150,7 +150,7 @@ public class ReadTest {
         N2, new AppendEntries(1, 2, 1, heartbeat.prevHash(), 2, 1, age, 0, 0, List.of()));
     follower.receive(
         N2, new AppendEntries(1, 2, 1, heartbeat.prevHash(), 2, 2, age, 1, 0, List.of()));
-    // The follower cannot tell yet how old the two heartbeats are. Both may have been delayed in
+    // The follower does not know yet how old the two heartbeats are. Both may have been delayed in
     // the network, and the follower may have acknowledged round 1 before a restart.
     long early = follower.read(ReadConsistency.bounded(Duration.ofSeconds(9)));
     assertThat(follower.out().rejectedReads).as("stale reads").containsKey(early);

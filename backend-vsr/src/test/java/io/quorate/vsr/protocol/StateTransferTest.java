@@ -296,7 +296,7 @@ public final class StateTransferTest {
     assertThat(n1.lastSentTo(N2, Commit.class).checkpoint()).isEqualTo(2);
   }
 
-  @Test // The primary tells the backups up to which op a quorum has snapshots (VRR §5.1).
+  @Test // The primary announces up to which op a quorum has snapshots (VRR §5.1).
   void backupCompactsUpToAnnouncedCheckpoint() {
     VsrFixture n1 = new VsrFixture().config(SMALL).stored(1, 1, 1, 1, 1).start();
     n1.receive(N2, commit(1, 3, 3, 0)).step(new Event.Applied(3));

@@ -44,7 +44,7 @@ class BuiltInLessonsTest {
 
     assertThat(new SeedIndependenceChecker().apply(index)).as(name).isNull();
     if (rule != null) {
-      assertThat(RuleMutants.without(rule).hunt(SeedIndependenceChecker.class, index, 1))
+      assertThat(RuleMutants.without(rule).runSeeds(SeedIndependenceChecker.class, index, 1))
           .as("%s without its rule", name)
           .isNull();
     }

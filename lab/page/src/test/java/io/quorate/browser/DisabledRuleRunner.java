@@ -6,7 +6,7 @@ import io.quorate.sim.SimResult;
 import io.quorate.sim.SimScript;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.mutant.RuleMutants;
-import io.quorate.sim.mutant.SourceMutant.Sighting;
+import io.quorate.sim.mutant.SourceMutant.SeedFailure;
 import io.quorate.sim.rule.Rule;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -37,10 +37,10 @@ final class DisabledRuleRunner {
    * passes.
    */
   static @Nullable String hash(Rule rule) {
-    return text(RuleMutants.without(rule).hunt(TraceHashFunction.class, rule.ordinal(), 1));
+    return text(RuleMutants.without(rule).runSeeds(TraceHashFunction.class, rule.ordinal(), 1));
   }
 
-  private static @Nullable String text(@Nullable Sighting seen) {
+  private static @Nullable String text(@Nullable SeedFailure seen) {
     return seen == null ? null : seen.failure();
   }
 

@@ -168,7 +168,7 @@ final class PlainServiceTest {
         var client = PlainClient.to(cluster.start("n1"))) {
       var log = client.log();
       Session session = client.open();
-      SubmitRequest emit = submit(session, 2, "tell a,b");
+      SubmitRequest emit = submit(session, 2, "publish a,b");
       SubmitResponse emitted = log.submit(emit);
       assertThat(log.submit(submit(session, 1, "fail x")).getFailure().getMessage())
           .contains("fails on purpose");

@@ -51,7 +51,7 @@ public class RecreatedGroupTest {
   public void groupGetsItsIdBeforeItsFirstCommand() {
     world.runUntil(() -> group.leader() != null, 10_000_000_000L);
     var index = new CompletableFuture<Long>();
-    byte[] command = ContractTestStateMachine.bytes("tell a");
+    byte[] command = ContractTestStateMachine.bytes("publish a");
     group
         .leader()
         .ask(gateway -> {
@@ -87,7 +87,7 @@ public class RecreatedGroupTest {
     publish("a");
     recreate();
 
-    var waiting = watcher.submitIdempotent(ContractTestStateMachine.bytes("tell w"));
+    var waiting = watcher.submitIdempotent(ContractTestStateMachine.bytes("publish w"));
     publish("x");
 
     assertThat(waiting).isCompletedExceptionally();
@@ -130,7 +130,7 @@ public class RecreatedGroupTest {
   private void publish(String... words) throws InterruptedException {
     LogClient writer = group.client("writer-" + words[0], ClientOptions.DEFAULT);
     for (String word : words) {
-      var _ = writer.submit(ContractTestStateMachine.bytes("tell " + word));
+      var _ = writer.submit(ContractTestStateMachine.bytes("publish " + word));
     }
     for (int i = 0; i < 200; i++) {
       world.runUntil(world.now() + 50_000_000);

@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * <ul>
  *   <li>{@code add NAME N} increments a counter and returns its new value.
  *   <li>{@code note WORD} appends a word and returns its position.
- *   <li>{@code tell A,B} publishes each word as an event, and appends them as one word.
+ *   <li>{@code publish A,B} publishes each word as an event, and appends them as one word.
  *   <li>{@code fail WORD} appends a word and then throws.
  * </ul>
  *
@@ -53,7 +53,7 @@ public final class ContractTestStateMachine implements StateMachine {
     return switch (words[0]) {
       case "add" -> bytes("" + counters.merge(words[1], Long.valueOf(words[2]), Long::sum));
       case "note" -> appendWord(words[1]);
-      case "tell" -> {
+      case "publish" -> {
         for (String word : words[1].split(",")) {
           context.publish(bytes(word));
         }

@@ -48,7 +48,7 @@ public interface EqualStatesContract {
     group.awaitHealthy(8);
     assertThat(reportOf(odd).counters()).containsEntry("result_mismatches", 1L);
 
-    // The majority agreed by chance, and no replica reproduces its result.
+    // The agreement of the majority was a coincidence, and no replica reproduces its result.
     group.restartAll(false, Variant.UNSTABLE_RESULT);
     group.awaitHealthy(8);
   }

@@ -349,7 +349,7 @@ public abstract class ReplicatedLogContract {
         List<CompletableFuture<Receipt>> futures = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
           String word = "w" + round + "-" + i;
-          futures.add(session.submit(bytes("tell " + word + "," + word + "!")));
+          futures.add(session.submit(bytes("publish " + word + "," + word + "!")));
           published.add(word);
           published.add(word + "!");
         }
@@ -366,8 +366,8 @@ public abstract class ReplicatedLogContract {
   public void watchResumesFromPosition() {
     ReplicatedLog log = group.client();
     Session session = group.get(log.openSession());
-    long first = group.get(session.submit(bytes("tell a,b"))).index();
-    long second = group.get(session.submit(bytes("tell c"))).index();
+    long first = group.get(session.submit(bytes("publish a,b"))).index();
+    long second = group.get(session.submit(bytes("publish c"))).index();
     Event within;
     try (Watch watch = log.watch(first)) {
       within = group.next(watch);

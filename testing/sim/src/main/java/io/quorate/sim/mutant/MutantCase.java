@@ -41,7 +41,7 @@ public record MutantCase(SourceMutant mutant, Detector detector, String found) {
     switch (detector) {
       case Seeds seeds -> {
         // The simulation must use the mutant's classes, so it comes from a reloaded suite.
-        SourceMutant.Sighting seen =
+        SourceMutant.SeedFailure seen =
             mutant.runIsolated(
                 suite,
                 reloaded -> {

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * from the test class path.
  *
  * <pre>{@code
- * Sighting seen = SourceMutant.named("acknowledge before sync")
+ * SeedFailure seen = SourceMutant.named("acknowledge before sync")
  *     .replace(LogWriter.class, "sync();\n    release();", "release();\n    sync();")
- *     .hunt(Swarm.class, 1, 10);
+ *     .runSeeds(Swarm.class, 1, 10);
  * }</pre>
  *
  * <p>The text to replace must occur exactly once, so that an outdated mutant fails its test instead
@@ -42,7 +42,7 @@ public final class SourceMutant {
    * @param seed the failing seed
    * @param failure the failure message
    */
-  public record Sighting(long seed, String failure) {}
+  public record SeedFailure(long seed, String failure) {}
 
   /**
    * A text replacement in one source file.
@@ -136,16 +136,16 @@ public final class SourceMutant {
    * @return the first failure, or null if all seeds passed
    * @throws AssertionError if a replacement does not apply or does not compile
    */
-  public @Nullable Sighting hunt(
+  public @Nullable SeedFailure runSeeds(
       Class<? extends LongFunction<@Nullable String>> simulation, long firstSeed, int seeds) {
     return runIsolated(simulation, object -> firstFailure(object, firstSeed, seeds));
   }
 
-  static @Nullable Sighting firstFailure(Object simulation, long firstSeed, int seeds) {
+  static @Nullable SeedFailure firstFailure(Object simulation, long firstSeed, int seeds) {
     for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
       Object failure = ((LongFunction<?>) simulation).apply(seed);
       if (failure != null) {
-        return new Sighting(seed, failure.toString());
+        return new SeedFailure(seed, failure.toString());
       }
     }
     return null;

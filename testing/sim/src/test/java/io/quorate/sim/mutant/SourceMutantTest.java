@@ -9,7 +9,7 @@ import io.quorate.sim.check.Linearizability;
 import io.quorate.sim.check.Model;
 import io.quorate.sim.contract.LogFixture;
 import io.quorate.sim.disk.SimDisk;
-import io.quorate.sim.mutant.SourceMutant.Sighting;
+import io.quorate.sim.mutant.SourceMutant.SeedFailure;
 import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 final class SourceMutantTest {
   private static final String NO_CHECK = "for (Entry entry : List.<Entry>of())";
-  private static final Sighting ACCEPTED = new Sighting(5, "accepted in run 1");
+  private static final SeedFailure ACCEPTED = new SeedFailure(5, "accepted in run 1");
   private static final String CHECK = "for (Entry entry : write.append())";
 
   /** Reports a failure if the store accepts a write that leaves a gap in the log. */
@@ -68,7 +68,7 @@ final class SourceMutantTest {
 
   @Test
   void emptyMutantRunsOriginalCode() {
-    assertThat(SourceMutant.named("nothing").hunt(WriteWithGap.class, 5, 1)).isNull();
+    assertThat(SourceMutant.named("nothing").runSeeds(WriteWithGap.class, 5, 1)).isNull();
   }
 
   @Test
@@ -76,17 +76,18 @@ final class SourceMutantTest {
     SourceMutant mutant =
         SourceMutant.named("no link check").replace(SimDisk.class, CHECK, NO_CHECK);
 
-    assertThat(mutant.hunt(WriteWithGap.class, 5, 1)).isEqualTo(ACCEPTED);
+    assertThat(mutant.runSeeds(WriteWithGap.class, 5, 1)).isEqualTo(ACCEPTED);
     // Each run reloads the classes, which resets the static counter.
-    assertThat(mutant.hunt(WriteWithGap.class, 5, 1)).isEqualTo(ACCEPTED);
+    assertThat(mutant.runSeeds(WriteWithGap.class, 5, 1)).isEqualTo(ACCEPTED);
     assertThat(new WriteWithGap().apply(5)).isNull();
   }
 
   @Test
   void seedsAreTriedInOrderUntilOneFails() {
     SourceMutant nothing = SourceMutant.named("nothing");
-    assertThat(nothing.hunt(FailsOnSeedSeven.class, 4, 3)).isNull();
-    assertThat(nothing.hunt(FailsOnSeedSeven.class, 4, 4)).isEqualTo(new Sighting(7, "seven"));
+    assertThat(nothing.runSeeds(FailsOnSeedSeven.class, 4, 3)).isNull();
+    assertThat(nothing.runSeeds(FailsOnSeedSeven.class, 4, 4))
+        .isEqualTo(new SeedFailure(7, "seven"));
   }
 
   @Test
@@ -143,14 +144,14 @@ final class SourceMutantTest {
   void sourceThatDoesNotCompileFailsTheTest() {
     SourceMutant mutant =
         SourceMutant.named("nonsense").replace(SimDisk.class, CHECK, "if nonsense");
-    assertThatThrownBy(() -> mutant.hunt(WriteWithGap.class, 5, 1))
+    assertThatThrownBy(() -> mutant.runSeeds(WriteWithGap.class, 5, 1))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("does not compile");
   }
 
   @Test
   void entryPointExceptionsArePropagated() {
-    assertThatThrownBy(() -> SourceMutant.named("nothing").hunt(ThrowingSimulation.class, 1, 1))
+    assertThatThrownBy(() -> SourceMutant.named("nothing").runSeeds(ThrowingSimulation.class, 1, 1))
         .hasMessageContaining("injected failure");
   }
 }
