@@ -5,11 +5,11 @@ package io.quorate.vsr.mutant;
 import static io.quorate.sim.mutant.SourceMutant.named;
 
 import io.quorate.sim.Simulation;
+import io.quorate.sim.contract.QuorumMutants;
 import io.quorate.sim.mutant.MembershipMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.OutboxMutants;
-import io.quorate.sim.mutant.QuorumMutants;
 import io.quorate.sim.mutant.RuleMutants;
 import io.quorate.sim.mutant.RuntimeMutants;
 import io.quorate.sim.mutant.SourceMutant;

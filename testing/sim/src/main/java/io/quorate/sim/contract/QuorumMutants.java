@@ -1,10 +1,12 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.sim.mutant;
+package io.quorate.sim.contract;
 
 import io.quorate.sim.cluster.SimBackend;
-import io.quorate.sim.contract.DisasterRecoveryScenarios;
-import io.quorate.sim.contract.QuorumContract;
+import io.quorate.sim.mutant.MembershipMutants;
+import io.quorate.sim.mutant.MutantCase;
+import io.quorate.sim.mutant.RuntimeMutants;
+import io.quorate.sim.mutant.SourceMutant;
 import java.util.List;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
