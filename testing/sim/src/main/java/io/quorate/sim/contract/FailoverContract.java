@@ -75,6 +75,6 @@ public interface FailoverContract extends QuorumContract {
 
   /** An empty directory waits until a majority with a leader has reported the group id. */
   private static boolean isExcluded(SimNode node) {
-    return node.isAside() || node.isRejoiningAfterWipe();
+    return node.isAside() || node.data().isRejoiningAfterWipe();
   }
 }
