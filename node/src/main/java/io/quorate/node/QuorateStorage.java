@@ -2,12 +2,6 @@
 
 package io.quorate.node;
 
-import com.google.inject.Guice;
-import com.google.inject.Key;
-import com.google.inject.Stage;
-import com.google.inject.TypeLiteral;
-import com.google.inject.multibindings.OptionalBinder;
-import com.google.inject.util.Modules;
 import io.quorate.api.NodeId;
 import io.quorate.core.identity.DirectoryTools;
 import io.quorate.core.identity.Exclusion;
@@ -24,7 +18,6 @@ import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.SharedLog;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
-import io.quorate.node.wiring.ExplicitBindingsModule;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -107,14 +100,7 @@ public final class QuorateStorage {
   }
 
   static Optional<SharedLog> sharedLog(QuorateConfig config) {
-    // Use Stage.DEVELOPMENT, which creates singletons lazily, to avoid creating the transport and
-    // the storage engine.
-    return Guice.createInjector(
-            Stage.DEVELOPMENT,
-            new ExplicitBindingsModule(),
-            binder -> OptionalBinder.newOptionalBinder(binder, SharedLog.class),
-            Modules.combine(config.plugins()))
-        .getInstance(Key.get(new TypeLiteral<Optional<SharedLog>>() {}));
+    return Optional.ofNullable(ReplicaPlugins.of(config).log());
   }
 
   /**
