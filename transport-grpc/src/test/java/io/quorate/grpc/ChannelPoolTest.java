@@ -5,10 +5,10 @@ package io.quorate.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Attributes;
+import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
 import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.grpc.util.MutableHandlerRegistry;
 import io.quorate.core.time.Backoff;
@@ -52,7 +52,7 @@ final class ChannelPoolTest {
   }
 
   private Server listen(int port) throws IOException {
-    return NettyServerBuilder.forPort(port)
+    return TestNetwork.bareServer(port, InsecureServerCredentials.create())
         .fallbackHandlerRegistry(
             new StreamAcceptor(
                 TestConfig.LOOPS,

@@ -2,9 +2,9 @@
 
 package io.quorate.grpc;
 
+import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.util.MutableHandlerRegistry;
 import io.quorate.grpc.codec.Frame;
 import io.quorate.grpc.codec.FrameStream;
@@ -12,8 +12,6 @@ import io.quorate.grpc.codec.MessageStream;
 import io.quorate.grpc.mux.StreamAcceptor;
 import io.quorate.node.config.Endpoint;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -37,13 +35,8 @@ public final class FakeServer implements AutoCloseable {
             new MutableHandlerRegistry(),
             (_, stream, _) -> accept(stream, reply),
             80 << 20);
-    EventLoops loops = TestConfig.LOOPS;
     server =
-        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .bossEventLoopGroup(loops.group())
-            .workerEventLoopGroup(loops.group())
-            .channelType(loops.serverChannelType())
-            .directExecutor()
+        TestNetwork.bareServer(0, InsecureServerCredentials.create())
             .fallbackHandlerRegistry(acceptor)
             .build()
             .start();

@@ -7,13 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.ChannelCredentials;
 import io.grpc.Server;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettySslContextServerCredentials;
 import io.quorate.core.runtime.ProcessResources;
 import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -54,17 +52,8 @@ final class ReloadingServerTlsContextTest {
   void start() throws Exception {
     files = TestCertificates.copy(earlier, directory);
     tls = new ReloadingServerTlsContext(files);
-    EventLoops loops = TestConfig.LOOPS;
     server =
-        NettyServerBuilder.forAddress(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                NettySslContextServerCredentials.create(tls))
-            .bossEventLoopGroup(loops.group())
-            .workerEventLoopGroup(loops.group())
-            .channelType(loops.serverChannelType())
-            .directExecutor()
-            .build()
-            .start();
+        TestNetwork.bareServer(0, NettySslContextServerCredentials.create(tls)).build().start();
   }
 
   @AfterEach
@@ -84,14 +73,12 @@ final class ReloadingServerTlsContextTest {
     context.init(null, trust.getTrustManagers(), null);
     try (SSLSocket socket =
         (SSLSocket)
-            context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port())) {
+            context
+                .getSocketFactory()
+                .createSocket(InetAddress.getLoopbackAddress(), server.getPort())) {
       socket.startHandshake();
       return (X509Certificate) socket.getSession().getPeerCertificates()[0];
     }
-  }
-
-  private int port() {
-    return server.getPort();
   }
 
   private static X509Certificate inFile(Path file) throws IOException, GeneralSecurityException {

@@ -26,24 +26,14 @@ public final class TestCertificates {
   /** Creates a self-signed certificate, its key, and a trust file with the named certificates. */
   public TlsFiles createSelfSigned(String name, boolean clientCertificates, String... trusted)
       throws IOException, GeneralSecurityException {
-    Path store = directory.resolve(name + ".jks");
-    if (!Files.exists(store)) {
-      generate(name, store);
-    }
+    selfSigned(name);
     StringBuilder trust = new StringBuilder();
     for (String other : trusted) {
-      Path certificate = directory.resolve(other + ".crt");
-      if (!Files.exists(certificate)) {
-        generate(other, directory.resolve(other + ".jks"));
-      }
-      trust.append(Files.readString(certificate));
+      selfSigned(other);
+      trust.append(Files.readString(directory.resolve(other + ".crt")));
     }
-    Path authorities = Files.writeString(directory.resolve(name + ".trust"), trust);
-    return new TlsFiles(
-        directory.resolve(name + ".crt"),
-        directory.resolve(name + ".key"),
-        authorities,
-        clientCertificates);
+    Files.writeString(directory.resolve(name + ".trust"), trust);
+    return files(name, name + ".trust", clientCertificates);
   }
 
   /** Overwrites a certificate and its key in place, as renewal tools do. */
@@ -74,65 +64,49 @@ public final class TestCertificates {
   public TlsFiles issue(
       String name, String authority, boolean clientCertificates, String from, int days)
       throws IOException, GeneralSecurityException {
-    Path store = directory.resolve(authority + ".jks");
-    if (!Files.exists(store)) {
-      generate(authority, store);
-    }
-    String validity = Integer.toString(days);
-    keytool(
-        store,
+    generate(
+        selfSigned(authority),
         name,
         name,
-        "-ext",
-        HOST,
-        "-signer",
-        "test",
-        "-startdate",
-        from,
-        "-validity",
-        validity);
-    export(store, name, name);
-    return new TlsFiles(
-        directory.resolve(name + ".crt"),
-        directory.resolve(name + ".key"),
-        directory.resolve(authority + ".crt"),
-        clientCertificates);
+        "-signer test -ext %s -startdate %s -validity %d".formatted(HOST, from, days));
+    return files(name, authority + ".crt", clientCertificates);
   }
 
   /** Issues a client certificate, which has a name but no host. */
   public TlsFiles issueTo(String name, String authority)
       throws IOException, GeneralSecurityException {
-    Path store = directory.resolve(authority + ".jks");
-    if (!Files.exists(store)) {
-      generate(authority, store);
-    }
-    keytool(store, name, name, "-signer", "test", "-ext", "SAN=uri:urn:" + name);
-    export(store, name, name);
+    generate(selfSigned(authority), name, name, "-signer test -ext SAN=uri:urn:" + name);
+    return files(name, authority + ".crt", false);
+  }
+
+  private TlsFiles files(String name, String trusted, boolean clientCertificates) {
     return new TlsFiles(
         directory.resolve(name + ".crt"),
         directory.resolve(name + ".key"),
-        directory.resolve(authority + ".crt"),
-        false);
+        directory.resolve(trusted),
+        clientCertificates);
   }
 
-  private void generate(String name, Path store) throws IOException, GeneralSecurityException {
-    keytool(store, "test", name, "-ext", HOST, "-ext", "bc:c=ca:true");
-    export(store, "test", name);
+  /** Returns the key store of a self-signed CA, and creates it on first use. */
+  private Path selfSigned(String name) throws IOException, GeneralSecurityException {
+    Path store = directory.resolve(name + ".jks");
+    if (!Files.exists(store)) {
+      generate(store, "test", name, "-ext " + HOST + " -ext bc:c=ca:true");
+    }
+    return store;
   }
 
-  private static void keytool(Path store, String alias, String name, String... more) {
+  private void generate(Path store, String alias, String name, String options)
+      throws IOException, GeneralSecurityException {
     // Use JKS, because key derivation makes PKCS12 much slower.
     TestProcess.jdkTool("keytool", "-genkeypair", "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC")
         .arguments("-alias", alias, "-dname", "CN=" + name)
         .arguments("-keyalg", "EC", "-groupname", "secp256r1")
         .arguments("-storetype", "JKS", "-keystore", store.toString())
         .arguments("-keypass", "changeit", "-storepass", "changeit")
-        .arguments(more)
+        .arguments(options.split(" "))
         .run();
-  }
 
-  private void export(Path store, String alias, String name)
-      throws IOException, GeneralSecurityException {
     KeyStore keys = KeyStore.getInstance("JKS");
     try (InputStream in = Files.newInputStream(store)) {
       keys.load(in, "changeit".toCharArray());
@@ -148,12 +122,7 @@ public final class TestCertificates {
     Base64.Encoder lines = Base64.getMimeEncoder(64, new byte[] {'\n'});
     Files.writeString(
         file,
-        "-----BEGIN "
-            + label
-            + "-----\n"
-            + lines.encodeToString(der)
-            + "\n-----END "
-            + label
-            + "-----\n");
+        "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n"
+            .formatted(label, lines.encodeToString(der)));
   }
 }

@@ -2,6 +2,8 @@
 
 package io.quorate.grpc;
 
+import io.grpc.ServerCredentials;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.quorate.core.port.LocalGateway;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.grpc.TestConfig.Change;
@@ -10,6 +12,8 @@ import io.quorate.grpc.client.GrpcStatusClient;
 import io.quorate.grpc.server.GrpcServer;
 import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -62,6 +66,17 @@ public final class TestNetwork {
       @Nullable TlsFiles client, Endpoint endpoint) {
     return new GrpcStatusClient(TestConfig.LOOPS, client, null, null, null)
         .fetchReport(endpoint, TIMEOUT);
+  }
+
+  /** Returns a builder for a bare gRPC server on loopback, which uses the shared event loops. */
+  public static NettyServerBuilder bareServer(int port, ServerCredentials credentials) {
+    EventLoops loops = TestConfig.LOOPS;
+    return NettyServerBuilder.forAddress(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), port), credentials)
+        .bossEventLoopGroup(loops.group())
+        .workerEventLoopGroup(loops.group())
+        .channelType(loops.serverChannelType())
+        .directExecutor();
   }
 
   /** Called through {@code @AutoClose}. */

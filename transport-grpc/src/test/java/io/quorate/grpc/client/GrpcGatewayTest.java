@@ -6,9 +6,9 @@ import static io.quorate.grpc.TestConfig.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
@@ -351,14 +351,9 @@ final class GrpcGatewayTest {
     stalled.breakStreams();
     replies.await((int) next[0]);
     assertThat(replies.duplicates()).isEmpty();
-    long unsent =
-        replies.refusals().values().stream()
-            .filter(refusal -> refusal.code() == RefusalCode.NOT_READY)
-            .count();
-    long sent =
-        replies.refusals().values().stream()
-            .filter(refusal -> refusal.code() == RefusalCode.INDETERMINATE)
-            .count();
+    var codes = replies.refusals().values().stream().map(Refusal::code).toList();
+    long unsent = Collections.frequency(codes, RefusalCode.NOT_READY);
+    long sent = Collections.frequency(codes, RefusalCode.INDETERMINATE);
     assertThat(unsent).as("commands still in the send queue").isBetween(1L, 11L);
     assertThat(sent).isPositive();
     assertThat(unsent + sent + refusedBefore).isEqualTo(next[0]);
@@ -572,14 +567,7 @@ final class GrpcGatewayTest {
 
   @Test
   void detectsUnrelatedGrpcServer() throws IOException {
-    Server other =
-        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .bossEventLoopGroup(TestConfig.LOOPS.group())
-            .workerEventLoopGroup(TestConfig.LOOPS.group())
-            .channelType(TestConfig.LOOPS.serverChannelType())
-            .directExecutor()
-            .build()
-            .start();
+    Server other = TestNetwork.bareServer(0, InsecureServerCredentials.create()).build().start();
     network.own(other::shutdownNow);
     assertProblem(
         _ -> {},

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.NodeId;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.TestConfig;
-import io.quorate.grpc.peer.TransportTestCluster.TestReplica;
 import io.quorate.sim.contract.Await;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;

@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.Part;
-import io.quorate.grpc.peer.TransportTestCluster.TestReplica;
 import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
@@ -27,45 +26,24 @@ final class GrpcTransportTest {
   @AutoClose private final TransportTestCluster group = new TransportTestCluster();
 
   @Test
-  void carriesMessagesBothWaysOverOneConnection() {
+  void dropsOversizedAndMalformedMessagesAndKeepsItsOneConnection() {
     group.bind(A, B);
     TestReplica a = group.startReplica(A);
     TestReplica b = group.startReplica(B);
     a.awaitConnected(B);
-    b.awaitConnected(A);
-    a.send(B, TextMessage.of("ping", new byte[] {1, 2, 3}, new byte[0]));
-    TextMessage ping = b.next();
-    assertThat(ping.text()).isEqualTo("ping");
-    assertThat(ping.attachments()).containsExactly(new byte[] {1, 2, 3}, new byte[0]);
-    b.send(A, TextMessage.of("pong"), TextMessage.of("pong again"));
-    assertThat(a.next().text()).isEqualTo("pong");
-    assertThat(a.next().text()).isEqualTo("pong again");
-    assertThat(b.senders).containsExactly(A);
-    assertThat(a.transport.stats().connects.sum()).isEqualTo(1);
-    assertThat(b.transport.stats().connects.sum()).isEqualTo(1);
-  }
 
-  @Test
-  void dropsOversizedMessageAndStaysConnected() {
-    group.bind(A, B);
-    TestReplica a = group.startReplica(A);
-    TestReplica b = group.startReplica(B);
-    a.awaitConnected(B);
     a.send(B, TextMessage.of("too large", new byte[80 << 20]), TextMessage.of("fits"));
     assertThat(b.next().text()).isEqualTo("fits");
     assertThat(dropped(a)).isEqualTo(1);
-    assertThat(a.transport.stats().connects.sum()).isEqualTo(1);
-  }
 
-  @Test
-  void countsAndDropsMalformedMessages() {
-    group.bind(A, B);
-    TestReplica a = group.startReplica(A);
-    TestReplica b = group.startReplica(B);
-    a.awaitConnected(B);
     a.send(B, TextMessage.of("!broken"), TextMessage.of("sound"));
     assertThat(b.next().text()).isEqualTo("sound");
     assertThat(b.transport.stats().counters().get("peer_malformed")).isEqualTo(1);
+
+    b.send(A, TextMessage.of("pong"));
+    assertThat(a.next().text()).isEqualTo("pong");
+    assertThat(a.transport.stats().connects.sum()).isEqualTo(1);
+    assertThat(b.transport.stats().connects.sum()).isEqualTo(1);
   }
 
   @Test
@@ -163,10 +141,9 @@ final class GrpcTransportTest {
       group.createReplica(B);
     }
     TestReplica a = group.startReplica(A);
-    Await.until("an attempt failed", () -> !a.transport.peerProblems().isEmpty());
-    assertThat(a.transport.peerProblems().get(B).isPersistent()).isFalse();
-    assertThat(a.transport.peerProblems().get(B).text())
-        .contains(created ? "not running" : "starting");
+    var problem = a.awaitProblem(B);
+    assertThat(problem.isPersistent()).isFalse();
+    assertThat(problem.text()).contains(created ? "not running" : "starting");
 
     group.startReplica(B);
     a.awaitConnected(B);

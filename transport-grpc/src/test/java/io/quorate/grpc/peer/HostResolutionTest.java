@@ -14,7 +14,6 @@ import io.quorate.grpc.TestHostResolver;
 import io.quorate.grpc.TestNetwork;
 import io.quorate.grpc.client.GrpcGateway;
 import io.quorate.grpc.client.GrpcStatusClient;
-import io.quorate.grpc.peer.TransportTestCluster.TestReplica;
 import io.quorate.grpc.server.GrpcServer;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.config.Endpoint;

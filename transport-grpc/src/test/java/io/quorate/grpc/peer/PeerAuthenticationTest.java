@@ -16,7 +16,6 @@ import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.access.AccessControl;
 import io.quorate.grpc.access.AccessLevel;
 import io.quorate.grpc.access.AccessRules;
-import io.quorate.grpc.peer.TransportTestCluster.TestReplica;
 import io.quorate.sim.contract.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -64,16 +63,13 @@ final class PeerAuthenticationTest {
   private void connect(TlsFiles ofA, boolean namedPeers, String refusal) {
     group.bindTls(A, ofA);
     group.bindTls(B, node);
-    TestReplica a = group.createReplica(A, with(ofA, namedPeers));
-    TestReplica b = group.createReplica(B, with(node, namedPeers));
-    b.start();
-    a.start();
+    TestReplica b = group.startReplica(B, with(node, namedPeers));
+    TestReplica a = group.startReplica(A, with(ofA, namedPeers));
     if (refusal.isEmpty()) {
       a.awaitConnected(B);
       return;
     }
-    Await.until("replica a reports the rejection", () -> a.transport.peerProblems().containsKey(B));
-    assertThat(a.transport.peerProblems().get(B).text()).isEqualTo(refusal);
+    assertThat(a.awaitProblem(B).text()).isEqualTo(refusal);
     assertThat(b.transport.isConnected(A)).isFalse();
   }
 
@@ -101,9 +97,7 @@ final class PeerAuthenticationTest {
     a.start();
     b.start();
     unknown.start();
-    Await.until(
-        "replica b has rejected the peer", () -> unknown.transport.peerProblems().containsKey(B));
-    assertThat(unknown.transport.peerProblems().get(B).text()).contains("ann is not a member");
+    assertThat(unknown.awaitProblem(B).text()).contains("ann is not a member");
     assertThat(b.transport.isConnected(ann)).isFalse();
 
     // Notify only replica A of the new member, to simulate that B is lagging.
@@ -153,10 +147,7 @@ final class PeerAuthenticationTest {
     List<NodeId> before = List.copyOf(b.handshakes); // Both may have dialed.
     TestReplica clone = group.startReplica(A);
 
-    Await.until(
-        "replica b has rejected the peer", () -> clone.transport.peerProblems().containsKey(B));
-
-    assertThat(clone.transport.peerProblems().get(B).text())
+    assertThat(clone.awaitProblem(B).text())
         .contains("another process with the name a is already connected to b");
     assertThat(b.handshakes).isEqualTo(before);
   }
@@ -172,11 +163,7 @@ final class PeerAuthenticationTest {
     TestReplica old = group.startReplica(A);
 
     Await.until("the old machine has an answer", () -> old.handshakes.contains(B));
-    Await.until(
-        "it reports the rejection",
-        () ->
-            old.transport.peerProblems().values().stream()
-                .anyMatch(problem -> problem.text().contains("another directory")));
+    old.awaitProblem(B, problem -> problem.text().contains("another directory"));
     assertThat(b.handshakes).isEqualTo(before);
   }
 

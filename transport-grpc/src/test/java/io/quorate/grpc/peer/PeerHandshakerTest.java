@@ -18,7 +18,6 @@ import io.quorate.grpc.TestConfig.Change;
 import io.quorate.grpc.codec.FrameCodec;
 import io.quorate.grpc.codec.FrameStream;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
-import io.quorate.grpc.peer.TransportTestCluster.TestReplica;
 import io.quorate.grpc.proto.PeerHello;
 import io.quorate.sim.contract.Await;
 import java.io.IOException;
@@ -35,13 +34,7 @@ final class PeerHandshakerTest {
   @AutoClose private final TransportTestCluster group = new TransportTestCluster();
 
   private static ConnectionFailureReason problem(TestReplica replica, NodeId peer) {
-    Await.until(
-        "a persistent problem with " + peer + " is reported",
-        () -> {
-          ConnectionFailureReason problem = replica.transport.peerProblems().get(peer);
-          return problem != null && problem.isPersistent();
-        });
-    return replica.transport.peerProblems().get(peer);
+    return replica.awaitProblem(peer, ConnectionFailureReason::isPersistent);
   }
 
   @Test
@@ -122,10 +115,7 @@ final class PeerHandshakerTest {
   @Test
   void handshakeTimesOut() throws IOException {
     TestReplica a = dialFake(() -> null, c -> c.handshakeTimeout = Duration.ofMillis(50));
-    Await.until(
-        "a connection problem is reported", () -> a.transport.peerProblems().containsKey(B));
-    assertThat(a.transport.peerProblems().get(B).text())
-        .contains("handshake did not complete within");
+    assertThat(a.awaitProblem(B).text()).contains("handshake did not complete within");
   }
 
   @Test

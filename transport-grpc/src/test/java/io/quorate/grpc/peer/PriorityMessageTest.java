@@ -6,8 +6,8 @@ import static io.quorate.grpc.peer.TransportTestCluster.A;
 import static io.quorate.grpc.peer.TransportTestCluster.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.grpc.peer.TransportTestCluster.TestReplica;
 import io.quorate.sim.contract.Await;
+import io.quorate.sim.local.TcpRelay;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ final class PriorityMessageTest {
   @Test
   void heartbeatIsSentAheadOfLargeEntries() throws IOException {
     group.bind(A, B);
-    ThrottlingProxy proxy = group.network.own(new ThrottlingProxy(group.members.get(B)));
+    TcpRelay proxy = group.network.own(new TcpRelay(group.members.get(B)));
     group.members.put(B, proxy.endpoint());
     proxy.allow(64 << 10); // Allow enough bytes for the handshake.
     TestReplica b = group.startReplica(B);
@@ -34,9 +34,9 @@ final class PriorityMessageTest {
         B,
         TextMessage.of("entry", new byte[16 << 20]),
         TextMessage.of("second entry", new byte[16 << 20]));
-    long before = proxy.forwardedBytes.get();
+    long before = proxy.forwardedBytes();
     proxy.allow(1 << 20);
-    Await.until("the entry is in flight", () -> proxy.forwardedBytes.get() - before > 900 << 10);
+    Await.until("the entry is in flight", () -> proxy.forwardedBytes() - before > 900 << 10);
     a.send(B, TextMessage.of("quick"));
     proxy.allow(4 << 20);
     assertThat(b.next().text()).isEqualTo("quick");

@@ -10,8 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
-import io.quorate.core.port.Transport.Listener;
-import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.grpc.EchoRequestHandler;
 import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.TestConfig;
@@ -24,6 +22,7 @@ import io.quorate.grpc.server.GrpcServer;
 import io.quorate.grpc.server.ServerBindException;
 import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
+import io.quorate.sim.local.TcpRelay;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,10 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Phaser;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AutoClose;
@@ -48,62 +44,32 @@ final class SharedPortTest {
 
   @AutoClose private final TestNetwork network = new TestNetwork();
 
-  private final List<TestReplica> replicas = new ArrayList<>();
+  private final List<Tenant> replicas = new ArrayList<>();
 
-  /** A replica's server and transport, and the messages that it has received. */
-  private final class TestReplica implements Listener, AutoCloseable {
-    private final GroupId group;
-    private final NodeId self;
-    private final GrpcServer server;
-    private final BlockingQueue<TextMessage> received = new LinkedBlockingQueue<>();
-    private final List<String> events = new CopyOnWriteArrayList<>();
-    private GrpcTransport transport;
+  /** A group's share of a port, and its replica once that has started. */
+  private final class Tenant {
+    final GroupId group;
+    final NodeId self;
+    final GrpcServer server;
+    TestReplica replica;
 
-    TestReplica(GroupId group, NodeId self, ListenAddress listen) {
+    Tenant(GroupId group, NodeId self, ListenAddress listen) {
       this.group = group;
       this.self = self;
       server = bind(group, self, listen);
-      replicas.add(network.own(this));
+      replicas.add(this);
     }
 
     void start(SortedMap<NodeId, Endpoint> members) {
-      PeerConfig config =
-          new TestConfig()
-              .with(c -> c.group = group, c -> c.self = self, c -> c.members = members)
-              .peer();
-      transport =
-          new GrpcTransport(
-              config, new TextMessage.Codec(), server.channels(), new TransportStats());
-      server.servePeers(transport);
+      var config =
+          new TestConfig().with(c -> c.group = group, c -> c.self = self, c -> c.members = members);
+      replica = network.own(new TestReplica(config.peer(), server, server.channels()));
       server.serveClients(new EchoRequestHandler());
-      transport.start(this);
+      replica.start();
     }
 
-    @Override
-    public void onMessage(NodeId from, ProtocolMessage message) {
-      received.add((TextMessage) message);
-    }
-
-    @Override
-    public void overdue(NodeId from, long silentNanos) {
-      events.add("overdue, monitored: " + transport.isMonitored(from));
-    }
-
-    @Override
-    public void resumed(NodeId from) {
-      events.add("resumed");
-    }
-
-    @Override
-    public void lost(NodeId from) {
-      events.add("lost, monitored: " + transport.isMonitored(from));
-    }
-
-    @Override
-    public void close() {
-      if (transport != null) {
-        transport.close();
-      }
+    void close() {
+      replica.close();
       server.close();
     }
   }
@@ -114,52 +80,38 @@ final class SharedPortTest {
 
   /** Starts two groups of two replicas each, on two shared ports. */
   private void startAll() {
-    TestReplica first = new TestReplica(ORDERS, A, new ListenAddress("127.0.0.1", 0));
-    TestReplica second = new TestReplica(ORDERS, B, new ListenAddress("127.0.0.1", 0));
-    SortedMap<NodeId, Endpoint> members = new TreeMap<>();
-    members.put(A, first.server.endpoint());
-    members.put(B, second.server.endpoint());
-    TestReplica third = new TestReplica(STOCK, A, ListenAddress.of(first.server.endpoint()));
-    TestReplica fourth = new TestReplica(STOCK, B, ListenAddress.of(second.server.endpoint()));
-    List.of(first, second, third, fourth).forEach(replica -> replica.start(members));
-    assertThat(third.server.endpoint()).isEqualTo(first.server.endpoint());
-    for (TestReplica replica : replicas) {
-      NodeId other = replica.self.equals(A) ? B : A;
-      Await.until(replica.group + " is connected", () -> replica.transport.isConnected(other));
-    }
+    Endpoint a = new Tenant(ORDERS, A, ANY_PORT).server.endpoint();
+    Endpoint b = new Tenant(ORDERS, B, ANY_PORT).server.endpoint();
+    assertThat(new Tenant(STOCK, A, ListenAddress.of(a)).server.endpoint()).isEqualTo(a);
+    assertThat(new Tenant(STOCK, B, ListenAddress.of(b)).server.endpoint()).isEqualTo(b);
+    start(replicas, a, b);
+    replicas.forEach(each -> each.replica.awaitConnected(each.self.equals(A) ? B : A));
   }
 
-  private static TextMessage nextMessage(TestReplica replica) throws InterruptedException {
-    Await.until("a message arrived", () -> !replica.received.isEmpty());
-    return replica.received.take();
+  private TestReplica replica(int index) {
+    return replicas.get(index).replica;
   }
 
   @Test
-  void routesMessagesByGroup() throws InterruptedException {
+  void routesMessagesByGroup() {
     startAll();
-    replicas.get(0).transport.send(B, List.of(TextMessage.of("to orders")));
-    replicas.get(2).transport.send(B, List.of(TextMessage.of("to stock")));
-    assertThat(nextMessage(replicas.get(1))).isEqualTo(TextMessage.of("to orders"));
-    assertThat(nextMessage(replicas.get(3))).isEqualTo(TextMessage.of("to stock"));
-    assertThat(replicas.get(1).received).isEmpty();
+    replica(0).send(B, TextMessage.of("to orders"));
+    replica(2).send(B, TextMessage.of("to stock"));
+    assertThat(replica(1).next()).isEqualTo(TextMessage.of("to orders"));
+    assertThat(replica(3).next()).isEqualTo(TextMessage.of("to stock"));
+    assertThat(replica(1).received).isEmpty();
   }
 
   @Test
   void routesStatusRequestByGroup() {
     startAll();
     Endpoint port = replicas.get(0).server.endpoint();
-    assertThat(
-            Await.value(
-                    new GrpcStatusClient(TestConfig.LOOPS, null, STOCK, null, null)
-                        .fetchMembers(port, TIMEOUT))
-                .group())
-        .isEqualTo(STOCK);
-    assertThat(
-            Await.value(
-                    new GrpcStatusClient(TestConfig.LOOPS, null, ORDERS, null, null)
-                        .fetchMembers(port, TIMEOUT))
-                .group())
-        .isEqualTo(ORDERS);
+    for (GroupId group : List.of(STOCK, ORDERS)) {
+      var members =
+          new GrpcStatusClient(TestConfig.LOOPS, null, group, null, null)
+              .fetchMembers(port, TIMEOUT);
+      assertThat(Await.value(members).group()).isEqualTo(group);
+    }
     assertThatThrownBy(
             new GrpcStatusClient(TestConfig.LOOPS, null, null, null, null)
                     .fetchMembers(port, TIMEOUT)
@@ -168,26 +120,23 @@ final class SharedPortTest {
   }
 
   @Test
-  void closingOneGroupDoesNotAffectOthers() throws InterruptedException {
+  void closingOneGroupDoesNotAffectOthers() {
     startAll();
     replicas.get(0).close();
-    Await.until(
-        "group orders detects the disconnect", () -> !replicas.get(1).transport.isConnected(A));
-    replicas.get(2).transport.send(B, List.of(TextMessage.of("still here")));
-    assertThat(nextMessage(replicas.get(3))).isEqualTo(TextMessage.of("still here"));
-    assertThat(replicas.get(2).transport.stats().connects.sum()).isEqualTo(1);
+    Await.until("group orders detects the disconnect", () -> !replica(1).transport.isConnected(A));
+    replica(2).send(B, TextMessage.of("still here"));
+    assertThat(replica(3).next()).isEqualTo(TextMessage.of("still here"));
+    assertThat(replica(2).transport.stats().connects.sum()).isEqualTo(1);
   }
 
   @Test
   void stoppedGroupIsNotAnsweredByAnother() {
     startAll();
-    TestReplica survivor = replicas.get(0);
+    TestReplica survivor = replica(0);
     replicas.get(1).close();
 
-    Await.until(
-        "the peer has redialed",
-        () -> survivor.transport.peerProblems().toString().contains("orders is not running"));
-    assertThat(survivor.transport.peerProblems().get(B).isPersistent()).isFalse();
+    var problem = survivor.awaitProblem(B, found -> found.text().contains("orders is not running"));
+    assertThat(problem.isPersistent()).isFalse();
     assertThat(survivor.events).contains("lost, monitored: false");
     assertThat(
             new GrpcStatusClient(TestConfig.LOOPS, null, ORDERS, null, null)
@@ -198,43 +147,45 @@ final class SharedPortTest {
   }
 
   /** Binds one replica of each of many groups to the same port. */
-  private List<TestReplica> bindProcess(NodeId node, int groups, ListenAddress listen) {
-    List<TestReplica> process = new ArrayList<>();
+  private List<Tenant> bindProcess(NodeId node, int groups, ListenAddress listen) {
+    List<Tenant> process = new ArrayList<>();
     for (int i = 0; i < groups; i++) {
       process.add(
-          new TestReplica(
+          new Tenant(
               GroupId.of("g" + i), node, i == 0 ? listen : ListenAddress.of(endpoint(process))));
     }
     return process;
   }
 
-  private static Endpoint endpoint(List<TestReplica> process) {
+  private static Endpoint endpoint(List<Tenant> process) {
     return process.getFirst().server.endpoint();
   }
 
-  private static void start(List<TestReplica> process, Endpoint a, Endpoint b) {
+  private static void start(List<Tenant> process, Endpoint a, Endpoint b) {
     process.forEach(replica -> replica.start(new TreeMap<>(Map.of(A, a, B, b))));
   }
 
   private static void awaitAll(
-      List<TestReplica> process, String what, Predicate<TestReplica> condition) {
-    Await.until("every group " + what, () -> process.stream().allMatch(condition));
+      List<Tenant> process, String what, Predicate<TestReplica> condition) {
+    Await.until(
+        "every group " + what,
+        () -> process.stream().map(each -> each.replica).allMatch(condition));
   }
 
   @Test
   void allGroupsNoticeAOneWayPartition() throws IOException {
-    List<TestReplica> a = bindProcess(A, 3, ANY_PORT);
-    List<TestReplica> b = bindProcess(B, 3, ANY_PORT);
-    ThrottlingProxy toB = network.own(new ThrottlingProxy(endpoint(b)));
-    ThrottlingProxy toA = network.own(new ThrottlingProxy(endpoint(a)));
-    toB.allow(1L << 30);
+    List<Tenant> a = bindProcess(A, 3, ANY_PORT);
+    List<Tenant> b = bindProcess(B, 3, ANY_PORT);
+    TcpRelay toB = network.own(new TcpRelay(endpoint(b)));
+    TcpRelay toA = network.own(new TcpRelay(endpoint(a)));
+    toB.allow(1 << 30);
     start(b, toA.endpoint(), toB.endpoint());
     start(a, toA.endpoint(), toB.endpoint());
     awaitAll(b, "is monitored", replica -> replica.transport.isMonitored(A));
 
     toB.block();
     awaitAll(b, "is notified", replica -> replica.events.contains("overdue, monitored: false"));
-    toB.allow(1L << 30);
+    toB.allow(1 << 30);
     awaitAll(
         b,
         "resumes",
@@ -244,15 +195,15 @@ final class SharedPortTest {
   @Test
   void allGroupsReconnectAfterARestart() throws Exception {
     int groups = 80; // More than may handshake at once, and more than one batch.
-    List<TestReplica> a = bindProcess(A, groups, ANY_PORT);
-    List<TestReplica> b = bindProcess(B, groups, ANY_PORT);
+    List<Tenant> a = bindProcess(A, groups, ANY_PORT);
+    List<Tenant> b = bindProcess(B, groups, ANY_PORT);
     Endpoint port = endpoint(b);
     // This proxy forwards nothing, so only the first process can dial.
-    ThrottlingProxy toA = network.own(new ThrottlingProxy(endpoint(a)));
+    TcpRelay toA = network.own(new TcpRelay(endpoint(a)));
     start(b, toA.endpoint(), port);
     start(a, toA.endpoint(), port);
     awaitAll(a, "is monitored", replica -> replica.transport.isMonitored(B));
-    b.forEach(TestReplica::close);
+    b.forEach(Tenant::close);
     awaitAll(
         a,
         "finds the port closed",
@@ -265,20 +216,20 @@ final class SharedPortTest {
   @Test
   void onlyClientsOfDifferentGroupsShareAConnection() throws IOException {
     startAll();
-    ThrottlingProxy proxy = network.own(new ThrottlingProxy(replicas.get(0).server.endpoint()));
+    TcpRelay proxy = network.own(new TcpRelay(replicas.get(0).server.endpoint()));
     GrpcGateway orders = network.gateway(proxy.endpoint());
     GrpcGateway stock = network.gateway(proxy.endpoint(), c -> c.group = STOCK);
     GrpcGateway secondStock = network.gateway(proxy.endpoint(), c -> c.group = STOCK);
-    proxy.allow(1L << 30);
+    proxy.allow(1 << 30);
     assertThat(Await.value(orders.handshake()).group()).isEqualTo(ORDERS);
     assertThat(Await.value(stock.handshake()).group()).isEqualTo(STOCK);
     var status = new GrpcStatusClient(TestConfig.LOOPS, null, STOCK, null, stock);
     assertThat(Await.value(status.fetchMembers(proxy.endpoint(), TIMEOUT)).group())
         .isEqualTo(STOCK);
-    assertThat(proxy.connections).hasValue(1);
+    assertThat(proxy.connections()).isEqualTo(1);
 
     assertThat(Await.value(secondStock.handshake()).group()).isEqualTo(STOCK);
-    assertThat(proxy.connections).hasValue(2);
+    assertThat(proxy.connections()).isEqualTo(2);
   }
 
   @Test
@@ -286,8 +237,8 @@ final class SharedPortTest {
     startAll();
     var config =
         new ClientConfig(TestConfig.LOOPS, STOCK, null, null, TransportLimits.DEFAULT, true);
-    ThrottlingProxy proxy = network.own(new ThrottlingProxy(replicas.get(0).server.endpoint()));
-    proxy.allow(1L << 30);
+    TcpRelay proxy = network.own(new TcpRelay(replicas.get(0).server.endpoint()));
+    proxy.allow(1 << 30);
     for (int i = 0; i < 20; i++) {
       try (GrpcGateway gateway = new GrpcGateway(config, proxy.endpoint(), null)) {
         var status = new GrpcStatusClient(TestConfig.LOOPS, null, STOCK, null, gateway);
@@ -295,7 +246,7 @@ final class SharedPortTest {
             .isEqualTo(STOCK);
       }
     }
-    assertThat(proxy.connections).hasValueLessThan(15);
+    assertThat(proxy.connections()).isLessThan(15);
   }
 
   @Test

@@ -9,13 +9,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.SubmitRequest;
+import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
 import io.quorate.grpc.EchoRequestHandler;
 import io.quorate.grpc.TestCertificates;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.client.ConnectionFailedException;
 import io.quorate.grpc.client.GrpcGateway;
-import io.quorate.grpc.peer.TransportTestCluster.TestReplica;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FutureReplySink;
 import java.nio.file.Path;
@@ -42,23 +42,13 @@ final class TlsTest {
     untrusted = certificates.createSelfSigned("stranger", true, "a", "b", "stranger");
   }
 
-  private static Kind persistentProblem(TestReplica replica) {
-    Await.until(
-        "a persistent problem is reported",
-        () ->
-            replica.transport.peerProblems().values().stream()
-                .anyMatch(problem -> problem.isPersistent()));
-    return replica.transport.peerProblems().get(B).kind();
-  }
-
   @Test
   void peersConnectWithCertificates() {
     group.bindTls(A, nodeA);
     group.bindTls(B, nodeB);
-    TestReplica a = group.createReplica(A, c -> c.tls = nodeA);
-    TestReplica b = group.createReplica(B, c -> c.tls = nodeB);
-    a.start();
-    b.start();
+    TestReplica a = group.startReplica(A, c -> c.tls = nodeA);
+    TestReplica b = group.startReplica(B, c -> c.tls = nodeB);
+
     b.awaitConnected(A);
     b.send(A, TextMessage.of("in private", new byte[100_000]));
     assertThat(a.next().text()).isEqualTo("in private");
@@ -70,10 +60,9 @@ final class TlsTest {
   void rejectsPeerWithUntrustedCertificate() {
     group.bindTls(A, untrusted);
     group.bindTls(B, nodeB);
-    TestReplica a = group.createReplica(A, c -> c.tls = untrusted);
     group.startReplica(B, c -> c.tls = nodeB);
-    a.start();
-    assertThat(persistentProblem(a)).isEqualTo(Kind.TLS);
+    TestReplica a = group.startReplica(A, c -> c.tls = untrusted);
+    assertThat(a.awaitProblem(B, ConnectionFailureReason::isPersistent).kind()).isEqualTo(Kind.TLS);
     assertThat(a.transport.isConnected(B)).isFalse();
   }
 
@@ -81,10 +70,9 @@ final class TlsTest {
   void reportsTlsMismatch() {
     group.bindTls(A, nodeA);
     group.bind(B);
-    TestReplica a = group.createReplica(A, c -> c.tls = nodeA);
     group.startReplica(B);
-    a.start();
-    assertThat(persistentProblem(a)).isEqualTo(Kind.TLS);
+    TestReplica a = group.startReplica(A, c -> c.tls = nodeA);
+    assertThat(a.awaitProblem(B, ConnectionFailureReason::isPersistent).kind()).isEqualTo(Kind.TLS);
     assertThat(a.transport.peerProblems().get(B).text()).contains("TLS is enabled on both sides");
   }
 

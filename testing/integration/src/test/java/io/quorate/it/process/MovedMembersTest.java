@@ -11,6 +11,7 @@ import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
 import io.quorate.sim.local.LocalCluster;
+import io.quorate.sim.local.TcpRelay;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -111,10 +112,10 @@ final class MovedMembersTest {
   void clientLeavesASharedConnectionToTheWrongMember() throws IOException {
     Endpoint second = Endpoint.parse(FreePorts.address());
     Endpoint third = Endpoint.parse(FreePorts.address());
-    try (var name = new TcpRelay(third);
+    try (var name = TcpRelay.to(third);
         var group =
             new LocalCluster(directory, "raft", 3)
-                .set("members.n2", name.address())
+                .set("members.n2", name.endpoint())
                 .set("members.n3", third)
                 .initialize();
         var neighbor =
@@ -122,7 +123,7 @@ final class MovedMembersTest {
                 .set("group", "neighbor")
                 .set("members.n1", third)
                 .startAll();
-        QuorateClient other = neighbor.set("members.n1", name.address()).connect();
+        QuorateClient other = neighbor.set("members.n1", name.endpoint()).connect();
         QuorateClient client = group.connect()) {
       group.start("n3");
       group.start("n1");
