@@ -11,6 +11,7 @@ import io.quorate.api.error.CommandRejected;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.sim.Simulation;
+import io.quorate.sim.local.Proxies;
 import io.quorate.sim.machine.TestContext;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

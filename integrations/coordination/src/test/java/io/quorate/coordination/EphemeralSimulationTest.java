@@ -9,10 +9,10 @@ import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.LogClient;
 import io.quorate.sim.ApplicationRun;
 import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.local.Proxies;
 import io.quorate.sim.workload.SimWorkload;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
-import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -62,11 +62,7 @@ final class EphemeralSimulationTest {
             if (method.getName().equals("apply")) {
               latest = machine;
             }
-            try {
-              return method.invoke(machine, arguments);
-            } catch (InvocationTargetException e) {
-              throw e.getCause();
-            }
+            return method.invoke(machine, arguments);
           });
     }
 

@@ -7,6 +7,7 @@ import static io.quorate.core.log.RecoveryStartPosition.PER_SECOND;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.QueryContext;
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.sim.local.Proxies;
 import io.quorate.sim.world.World;
 import java.time.Duration;
 import java.util.ArrayList;

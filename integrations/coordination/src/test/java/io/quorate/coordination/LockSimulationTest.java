@@ -10,10 +10,10 @@ import io.quorate.sim.ApplicationRun;
 import io.quorate.sim.SimResult;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.local.Proxies;
 import io.quorate.sim.operator.OperatorRun;
 import io.quorate.sim.workload.SimWorkload;
 import io.quorate.sim.world.World;
-import java.lang.reflect.InvocationTargetException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,16 +66,11 @@ final class LockSimulationTest {
       var machine = new CoordinationStateMachine();
       return Proxies.of(
           StateMachine.class,
-          (proxy, method, arguments) -> {
-            try {
-              return method.getName().equals("apply")
+          (proxy, method, arguments) ->
+              method.getName().equals("apply")
                   ? checker(world)
                       .apply(machine, (byte[]) arguments[0], (ApplyContext) arguments[1])
-                  : method.invoke(machine, arguments);
-            } catch (InvocationTargetException e) {
-              throw e.getCause();
-            }
-          });
+                  : method.invoke(machine, arguments));
     }
 
     private LockChecker checker(World world) {

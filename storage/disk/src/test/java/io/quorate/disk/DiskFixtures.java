@@ -7,9 +7,6 @@ import static io.quorate.disk.files.DurableFiles.delete;
 import com.google.common.primitives.Bytes;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
-import io.quorate.core.log.DurableState;
-import io.quorate.core.log.DurableWrite;
-import io.quorate.core.log.Entry;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.SnapshotStore;
@@ -19,6 +16,7 @@ import io.quorate.disk.files.MetadataRecord;
 import io.quorate.disk.segments.SegmentCorruptor;
 import io.quorate.sim.contract.LogStoreHarness;
 import io.quorate.sim.contract.SnapshotStoreHarness;
+import io.quorate.sim.local.Proxies;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -158,7 +156,17 @@ final class DiskFixtures {
 
     @Override
     public LogStore open() {
-      return new ClosingLogStore(DiskFixtures.open(path));
+      DiskStorage storage = DiskFixtures.open(path);
+      // Closing the log also closes its data directory.
+      return Proxies.of(
+          LogStore.class,
+          (proxy, method, arguments) -> {
+            if (method.getName().equals("close")) {
+              storage.close();
+              return null;
+            }
+            return method.invoke(storage.log(), arguments);
+          });
     }
 
     /**
@@ -313,39 +321,6 @@ final class DiskFixtures {
         directory.close();
       }
       delete(path);
-    }
-  }
-
-  /** A log store that also closes its data directory. */
-  private record ClosingLogStore(DiskStorage storage) implements LogStore {
-    @Override
-    public DurableState recover(@Nullable SnapshotRef snapshot, long tailBytesMax) {
-      return storage.log().recover(snapshot, tailBytesMax);
-    }
-
-    @Override
-    public void write(List<DurableWrite> writes) {
-      storage.log().write(writes);
-    }
-
-    @Override
-    public void releaseResources() {
-      storage.log().releaseResources();
-    }
-
-    @Override
-    public List<Entry> read(long fromSlot, long throughSlot, int bytesMax) {
-      return storage.log().read(fromSlot, throughSlot, bytesMax);
-    }
-
-    @Override
-    public long sizeBytes() {
-      return storage.log().sizeBytes();
-    }
-
-    @Override
-    public void close() {
-      storage.close();
     }
   }
 }

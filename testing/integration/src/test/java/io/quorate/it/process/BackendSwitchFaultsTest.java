@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
 import io.quorate.api.Role;
 import io.quorate.api.Session;
+import io.quorate.api.statemachine.QueryContext;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.MemberChange;
 import io.quorate.node.BackendSwitchListener;
@@ -20,16 +22,13 @@ import io.quorate.node.QuorateNode;
 import io.quorate.node.QuorateStorage;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
-import io.quorate.node.plugin.Network.RemoteReplica;
 import io.quorate.node.plugin.StorageEngine;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
 import io.quorate.sim.local.LocalCluster;
+import io.quorate.sim.local.Proxies;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -39,7 +38,9 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,7 +58,9 @@ class BackendSwitchFaultsTest {
   @TempDir private Path tempDir;
   @AutoClose private LocalCluster cluster;
 
-  /** The actions to run before calls to the storage and network plugins, by method name. */
+  /**
+   * The actions to run before calls to the storage and network plugins, by the end of their names.
+   */
   private final Map<String, Runnable> hooks = new ConcurrentHashMap<>();
 
   private long count;
@@ -180,7 +183,7 @@ class BackendSwitchFaultsTest {
     cluster.killAll();
     cluster.start("n1");
     AtomicInteger polls = new AtomicInteger();
-    hooks.put("n3.gateway", polls::incrementAndGet);
+    hooks.put("n3.connectAsReplica.gateway", polls::incrementAndGet);
     cluster.start("n3");
     Await.until(
         "n3 has polled its peers repeatedly",
@@ -417,6 +420,67 @@ class BackendSwitchFaultsTest {
     switchTo(BackendSwitchOptions.to("raft"));
   }
 
+  @Test
+  @Tag("slow")
+  void applyThreadCanCloseTheNodeDuringASwitch() {
+    cluster = new LocalCluster(tempDir, "raft", 3).set("state-machine.apply-timeout", "10m");
+    cluster.withStarter(this::startWithHooks).startAll().awaitBackend("raft");
+    cluster.kill("n3");
+    cluster.switchBackend(BackendSwitchOptions.to("vsr").withForce(true));
+    cluster.killAll();
+
+    var entered = new CompletableFuture<Boolean>();
+    var action = new CompletableFuture<Runnable>();
+    var machine =
+        new PausableCounter(tempDir, "n3") {
+          @Override
+          public String name() {
+            return PausableCounter.class.getName();
+          }
+
+          @Override
+          public byte[] query(byte[] query, QueryContext context) {
+            entered.complete(true);
+            action.join().run();
+            return query;
+          }
+        };
+    QuorateNode late = QuorateNode.start(cluster.config("n3"), machine);
+    var _ = late.log().read(new byte[0], ReadConsistency.local(0));
+    Await.value(entered);
+    cluster.start("n1");
+    cluster.start("n2");
+    Await.until(
+        "the switch waits for the apply thread",
+        () -> late.status().protocol().phase().equals("switching"));
+
+    var close = new FutureTask<>(late::close, true);
+    action.complete(close);
+    Await.until("the node is closed", close::isDone);
+
+    assertThat(close.resultNow()).isTrue();
+    cluster.start("n3");
+    cluster.awaitBackend("vsr");
+  }
+
+  @Test
+  @Tag("slow")
+  void forcedRecoveryStillFencesFormerMembersAfterBothSidesHaveSwitched() {
+    startGroup("raft", 3);
+    cluster.kill("n3");
+    cluster.switchBackend(BackendSwitchOptions.to("vsr").withForce(true));
+    cluster.killAll();
+    cluster.forceRecovery("n3");
+    cluster.start("n3");
+    cluster.switchBackend(BackendSwitchOptions.to("vsr").withForce(true));
+
+    cluster.start("n1");
+
+    Await.untilAsserted(() ->
+        assertThat(cluster.node("n1").status().toString())
+            .contains("has replaced this replica's history, according to n3"));
+  }
+
   private Path copyOf(Path directory) throws IOException {
     Path copy = tempDir.resolve("copy");
     Directories.copy(directory, copy);
@@ -485,31 +549,18 @@ class BackendSwitchFaultsTest {
 
   private QuorateNode startWithHooks(QuorateConfig config) {
     String name = config.node().value();
+    Consumer<String> runHooks =
+        call ->
+            hooks.forEach((end, hook) -> {
+              if ((name + "." + call).endsWith(end)) {
+                hook.run();
+              }
+            });
     return QuorateNode.start(
         config,
         new PausableCounter(tempDir, name),
-        disk -> withHooks(name, StorageEngine.class, disk),
-        network -> withHooks(name, Network.class, network));
-  }
-
-  private <T> T withHooks(String name, Class<T> type, T target) {
-    InvocationHandler handler =
-        (proxy, method, args) -> {
-          hooks.getOrDefault(method.getName(), () -> {}).run();
-          hooks.getOrDefault(name + "." + method.getName(), () -> {}).run();
-          try {
-            Object result = method.invoke(target, args);
-            if (result instanceof StorageEngine.Opened files) {
-              return withHooks(name, StorageEngine.Opened.class, files);
-            }
-            return method.getName().equals("connectAsReplica")
-                ? withHooks(name, RemoteReplica.class, (RemoteReplica) result)
-                : result;
-          } catch (InvocationTargetException e) {
-            throw e.getTargetException();
-          }
-        };
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+        disk -> Proxies.intercept(StorageEngine.class, disk, runHooks),
+        network -> Proxies.intercept(Network.class, network, runHooks));
   }
 
   private Path moveAway(String path) {

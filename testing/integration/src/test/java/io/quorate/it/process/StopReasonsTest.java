@@ -5,12 +5,14 @@ package io.quorate.it.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import com.google.common.base.Throwables;
 import io.quorate.api.NodeId;
 import io.quorate.api.Receipt;
 import io.quorate.api.Session;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.protocol.StopReason;
+import io.quorate.it.docs.DocumentationFiles;
 import io.quorate.node.BackendSwitchOptions;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
@@ -19,9 +21,8 @@ import io.quorate.node.plugin.StorageEngine;
 import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.local.LocalCluster;
+import io.quorate.sim.local.Proxies;
 import java.io.IOException;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,9 +47,8 @@ final class StopReasonsTest {
   @TempDir private Path tempDir;
 
   @Test
-  void everyReasonIsDocumented() throws IOException {
-    String page =
-        Files.readString(Path.of(System.getProperty("quorate.root"), "docs/operating/errors.md"));
+  void everyReasonIsDocumented() {
+    String page = DocumentationFiles.read("docs/operating/errors.md");
     for (StopReason reason : StopReason.values()) {
       assertThat(page)
           .containsIgnoringCase("| `" + reason.label() + "` | " + reason.action() + " |");
@@ -239,17 +239,13 @@ final class StopReasonsTest {
 
   /** Wraps an object and the storage that it opens, so that all calls to the named method fail. */
   private static <T> T failing(Class<T> type, Object target, String name, Throwable failure) {
-    InvocationHandler handler =
-        (proxy, method, args) -> {
-          if (method.getName().equals(name)) {
-            throw failure;
+    return Proxies.intercept(
+        type,
+        target,
+        call -> {
+          if (call.endsWith(name)) {
+            Throwables.throwIfUnchecked(failure);
           }
-          Object result = method.invoke(target, args);
-          Class<?> returned = method.getReturnType();
-          return returned == StorageEngine.Opened.class || returned == LogStore.class
-              ? failing(returned, result, name, failure)
-              : result;
-        };
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+        });
   }
 }

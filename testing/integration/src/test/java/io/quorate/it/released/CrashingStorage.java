@@ -2,19 +2,14 @@
 
 package io.quorate.it.released;
 
-import io.quorate.core.port.LogStore;
 import io.quorate.core.port.LogStore.StorageFault;
-import io.quorate.core.port.SmallFile;
-import io.quorate.core.port.SnapshotStore;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
 import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
+import io.quorate.sim.local.Proxies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -28,8 +23,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class CrashingStorage {
   private static final Set<String> COUNTED = Set.of("replace", "replaceLog");
   private static final Set<String> OTHER_WRITES = Set.of("write", "save", "receive", "prune");
-  private static final Set<Class<?>> WRAPPED =
-      Set.of(StorageEngine.Opened.class, SmallFile.class, LogStore.class, SnapshotStore.class);
 
   private final AtomicInteger remaining;
 
@@ -78,29 +71,17 @@ public final class CrashingStorage {
   }
 
   private StorageEngine wrap(StorageEngine engine) {
-    return wrap(StorageEngine.class, engine, /* counts= */ true);
+    return Proxies.intercept(StorageEngine.class, engine, this::beforeCall);
   }
 
-  private <T> T wrap(Class<T> type, Object target, boolean counts) {
-    InvocationHandler handler =
-        (proxy, method, arguments) -> {
-          String name = method.getName();
-          if (counts && COUNTED.contains(name)) {
-            remaining.decrementAndGet();
-          }
-          if (hasCrashed() && (COUNTED.contains(name) || OTHER_WRITES.contains(name))) {
-            throw new StorageFault("injected crash");
-          }
-          try {
-            Object result = method.invoke(target, arguments);
-            // A timer replaces the file of results, so its writes would never end.
-            return result != null && WRAPPED.contains(method.getReturnType())
-                ? wrap(method.getReturnType(), result, !name.equals("results"))
-                : result;
-          } catch (InvocationTargetException e) {
-            throw e.getTargetException();
-          }
-        };
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  private void beforeCall(String call) {
+    String name = call.substring(call.lastIndexOf('.') + 1);
+    // A timer replaces the file of results, so its writes would never end.
+    if (COUNTED.contains(name) && !call.endsWith("results.replace")) {
+      remaining.decrementAndGet();
+    }
+    if (hasCrashed() && (COUNTED.contains(name) || OTHER_WRITES.contains(name))) {
+      throw new StorageFault("injected crash");
+    }
   }
 }

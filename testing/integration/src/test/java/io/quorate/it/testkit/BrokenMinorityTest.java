@@ -30,11 +30,11 @@ import io.quorate.node.replica.ReadinessCheck;
 import io.quorate.sim.Backends;
 import io.quorate.sim.cluster.SimMachines;
 import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.local.Proxies;
 import io.quorate.sim.objectstore.SimBucket;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.SimKvStateMachine;
 import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -246,9 +246,7 @@ public class BrokenMinorityTest {
               ? InvocationHandler.invokeDefault(proxy, method, arguments)
               : null;
         };
-    return (Gateway)
-        Proxy.newProxyInstance(
-            Gateway.class.getClassLoader(), new Class<?>[] {Gateway.class}, handler);
+    return Proxies.of(Gateway.class, handler);
   }
 
   @Test
