@@ -16,19 +16,17 @@ import io.quorate.api.error.Overloaded;
 import io.quorate.coordination.guice.CoordinationModule;
 import io.quorate.core.client.ResponseFuture;
 import io.quorate.node.BackendSwitchOptions;
-import io.quorate.node.Backups;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateClientModule;
-import io.quorate.node.backup.BackupProgress;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.local.LocalCluster;
+import io.quorate.sim.local.Proxies;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -225,14 +223,12 @@ class CoordinationTest {
   void observersDoNotSeeTheHolderInABackup() throws Exception {
     start("raft", "");
     String backup = directory.resolve("backup").toString();
-    Backups backups = Backups.configured(group.configFile(), Map.of());
+
     try (Lease old = remote.lock("lock").withLease(LONG).acquire()) {
-      backups.take(client, backup, BackupProgress.NONE);
+      group.backUp(backup);
     }
     group.wipe("n1");
-    backups
-        .planRestore(backup, group.configFile(), Map.of(), Optional.empty(), OptionalLong.empty())
-        .carryOut(BackupProgress.NONE);
+    group.restore(backup);
     group.start("n1");
     assertThat(remote.lock("lock").holder()).isEmpty();
     assertThat(remote.recoveryPause()).isGreaterThan(Duration.ofMinutes(5));
@@ -563,18 +559,16 @@ class CoordinationTest {
   void restoringAnOldBackupTwiceKeepsTokensRisingAndHoldersApart(String backend) throws Exception {
     start(backend, "");
     String backup = directory.resolve("backup").toString();
-    Backups backups = Backups.configured(group.configFile(), Map.of());
+
     remote.counter("calls").set(1);
-    backups.take(client, backup, BackupProgress.NONE);
+    group.backUp(backup);
     Lease previous = remote.lock("lock").acquire();
     for (int round = 0; round < 2; round++) {
       group.wipe("n1");
       if (backend.equals("s3")) {
         group.set("s3.prefix", "restore" + round);
       }
-      backups
-          .planRestore(backup, group.configFile(), Map.of(), Optional.empty(), OptionalLong.empty())
-          .carryOut(BackupProgress.NONE);
+      group.restore(backup);
       Coordination restored = Coordination.of(group.start("n1").log());
       restored.shortenRecoveryPause(LeaseTiming.DEFAULT);
       Lease next = restored.lock("lock").acquire();

@@ -4,12 +4,10 @@ package io.quorate.it.backup;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
+import io.quorate.api.Receipt;
 import io.quorate.node.Backups;
-import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.RestorePlan;
-import io.quorate.node.backup.BackupManifest;
-import io.quorate.node.backup.BackupProgress;
 import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,22 +28,24 @@ final class BackupSteps {
         node.log().read(new byte[0], ReadConsistency.LINEARIZABLE).join());
   }
 
-  static BackupManifest backUp(LocalCluster cluster, String to) throws IOException {
-    try (QuorateClient client = cluster.connect()) {
-      return Backups.configured(cluster.configFile(), Map.of())
-          .take(client, to, BackupProgress.NONE);
-    }
-  }
-
-  /** Restores all members from a backup. */
-  static void restore(LocalCluster cluster, String from) throws IOException {
-    plan(cluster, from, Optional.empty(), OptionalLong.empty()).carryOut(BackupProgress.NONE);
-  }
-
   static RestorePlan plan(
       LocalCluster cluster, String from, Optional<String> node, OptionalLong restore)
       throws IOException {
     return Backups.configured(cluster.configFile(), Map.of())
         .planRestore(from, cluster.configFile(), Map.of(), node.map(NodeId::of), restore);
+  }
+
+  /** Backs up a new Raft group that has the word "kept", and returns the location of the backup. */
+  static String backupWithOneWord(Path directory) throws IOException {
+    String backup = directory.resolve("backup").toString();
+    try (LocalCluster old = wordListCluster(directory.resolve("old"), "raft", 1)) {
+      append(old.start("n1"), "kept");
+      old.backUp(backup);
+    }
+    return backup;
+  }
+
+  static Receipt append(QuorateNode node, String word) {
+    return node.log().submitIdempotent(WordListStateMachine.bytes(word)).join();
   }
 }

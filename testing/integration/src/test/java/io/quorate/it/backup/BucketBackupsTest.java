@@ -2,10 +2,9 @@
 
 package io.quorate.it.backup;
 
+import static io.quorate.it.backup.BackupSteps.append;
 import static io.quorate.it.backup.BackupSteps.readWords;
-import static io.quorate.it.backup.BackupSteps.restore;
 import static io.quorate.it.backup.BackupSteps.wordListCluster;
-import static io.quorate.it.backup.WordListStateMachine.bytes;
 import static io.quorate.sim.contract.Await.call;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -55,7 +54,7 @@ class BucketBackupsTest {
       Backups backups = Backups.configured(old.configFile(), Map.of());
       try (QuorateNode node = old.start("n1");
           QuorateClient client = old.connect()) {
-        node.log().submitIdempotent(bytes("kept")).join();
+        append(node, "kept");
         assertThatThrownBy(() ->
                 backups.take(
                     client, BACKUP_URI, (done, total) -> Thread.currentThread().interrupt()))
@@ -72,11 +71,11 @@ class BucketBackupsTest {
           .isEqualTo("orders");
 
       LocalCluster group = wordListCluster(tempDir.resolve("new"), "s3", 1).configure(settings);
-      restore(group, BACKUP_URI);
+      group.restore(BACKUP_URI);
       try (QuorateNode node = group.start("n1")) {
         assertThat(readWords(node)).isEqualTo("kept");
       }
-      assertThatThrownBy(() -> restore(group, BACKUP_URI))
+      assertThatThrownBy(() -> group.restore(BACKUP_URI))
           .isInstanceOf(StartException.class)
           .hasMessageStartingWith("group orders already exists");
 

@@ -2,10 +2,8 @@
 
 package io.quorate.it.backup;
 
-import static io.quorate.it.backup.BackupSteps.backUp;
+import static io.quorate.it.backup.BackupSteps.append;
 import static io.quorate.it.backup.BackupSteps.plan;
-import static io.quorate.it.backup.BackupSteps.readWords;
-import static io.quorate.it.backup.BackupSteps.restore;
 import static io.quorate.it.backup.BackupSteps.wordListCluster;
 import static io.quorate.it.backup.WordListStateMachine.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -53,16 +51,16 @@ class CrossBackendRestoreTest {
   void restoringOldBackupNeverReusesFencingTokens(String from, String to) throws IOException {
     LocalCluster first = wordListCluster(tempDir.resolve("first"), from, 1);
     try (QuorateNode node = first.start("n1")) {
-      node.log().submitIdempotent(bytes("first")).join();
-      backUp(first, backup(1));
+      append(node, "first");
+      first.backUp(backup(1));
     }
     LocalCluster second = wordListCluster(tempDir.resolve("second"), from, 1);
-    restore(second, backup(1));
+    second.restore(backup(1));
     Receipt lost;
     try (QuorateNode node = second.start("n1")) {
-      node.log().submitIdempotent(bytes("second")).join();
-      backUp(second, backup(2));
-      lost = node.log().submitIdempotent(bytes("lost")).join();
+      append(node, "second");
+      second.backUp(backup(2));
+      lost = append(node, "lost");
     }
 
     LocalCluster third = wordListCluster(tempDir.resolve("third"), to, 3);
@@ -70,17 +68,13 @@ class CrossBackendRestoreTest {
     RestorePlan plan = plan(third, backup(2), Optional.empty(), OptionalLong.of(later));
     plan.carryOut(BackupProgress.NONE);
 
-    try (QuorateNode n1 = third.start("n1");
-        QuorateNode n2 = third.start("n2");
-        QuorateNode n3 = third.start("n3");
-        Session session = n1.log().openSession().join()) {
+    try (var _ = third.startAll();
+        Session session = third.node("n1").log().openSession().join()) {
       Receipt receipt = session.submit(bytes("third")).join();
       long reachable = DECADES.minusMinutes(5).toSeconds() * RecoveryStartPosition.PER_SECOND;
       assertThat(session.id()).isGreaterThan(plan.index()).isGreaterThan(lost.index() + reachable);
       assertThat(receipt.epoch()).isGreaterThan(lost.epoch() + reachable);
-      for (QuorateNode node : List.of(n2, n3)) {
-        assertThat(readWords(node)).isEqualTo("first second third");
-      }
+      assertThat(third.nodes()).map(BackupSteps::readWords).containsOnly("first second third");
     }
   }
 

@@ -2,9 +2,9 @@
 
 package io.quorate.it.backup;
 
-import static io.quorate.it.backup.BackupSteps.backUp;
+import static io.quorate.it.backup.BackupSteps.append;
+import static io.quorate.it.backup.BackupSteps.backupWithOneWord;
 import static io.quorate.it.backup.BackupSteps.readWords;
-import static io.quorate.it.backup.BackupSteps.restore;
 import static io.quorate.it.backup.BackupSteps.wordListCluster;
 import static io.quorate.it.backup.WordListStateMachine.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -37,12 +37,7 @@ class DamagedBackupsTest {
 
   @Test
   void corruptBackupIsDetectedAndNotRestored() throws IOException {
-    Path backup = tempDir.resolve("backup");
-    LocalCluster old = wordListCluster(tempDir.resolve("old"), "raft", 1);
-    try (QuorateNode node = old.start("n1")) {
-      node.log().submitIdempotent(bytes("kept")).join();
-      backUp(old, backup.toString());
-    }
+    Path backup = Path.of(backupWithOneWord(tempDir));
     Backups backups = Backups.unconfigured();
     assertThat(backups.verify(backup.toString(), BackupProgress.NONE).slot()).isPositive();
     byte[] whole = Files.readAllBytes(backup);
@@ -67,14 +62,14 @@ class DamagedBackupsTest {
     flipped[flipped.length - 30] ^= 1; // corrupt the state, not the manifest
     Files.write(damaged, flipped);
     LocalCluster group = wordListCluster(tempDir.resolve("new"), "vsr", 1);
-    assertThatThrownBy(() -> restore(group, damaged.toString()))
+    assertThatThrownBy(() -> group.restore(damaged.toString()))
         .isInstanceOf(DamagedBackup.class)
         .hasMessageContaining(damaged + " is damaged: the SHA-256 of the content does not match");
     assertThatThrownBy(() -> group.start("n1"))
         .isInstanceOf(StartException.class)
         .hasMessageContaining("was interrupted; run 'quorate recover");
 
-    restore(group, backup.toString());
+    group.restore(backup.toString());
     try (QuorateNode node = group.start("n1")) {
       assertThat(readWords(node)).isEqualTo("kept");
     }
@@ -87,7 +82,7 @@ class DamagedBackupsTest {
     String to = backups.resolve("monday").toString();
     try (QuorateNode node = group.start("n1");
         QuorateClient client = group.connect()) {
-      node.log().submitIdempotent(bytes("kept")).join();
+      append(node, "kept");
       assertThatThrownBy(() ->
               Backups.unconfigured()
                   .take(client, to, (done, total) -> Thread.currentThread().interrupt()))
@@ -96,8 +91,8 @@ class DamagedBackupsTest {
       try (Stream<Path> left = Files.list(backups)) {
         assertThat(left).isEmpty();
       }
-      backUp(group, to);
-      assertThatThrownBy(() -> backUp(group, to))
+      group.backUp(to);
+      assertThatThrownBy(() -> group.backUp(to))
           .hasMessage(to + " already exists. Choose another name, or remove it first");
     }
   }

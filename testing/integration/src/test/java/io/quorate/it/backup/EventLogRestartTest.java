@@ -2,8 +2,6 @@
 
 package io.quorate.it.backup;
 
-import static io.quorate.it.backup.BackupSteps.backUp;
-import static io.quorate.it.backup.BackupSteps.restore;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -40,7 +38,7 @@ class EventLogRestartTest {
         EventConsumer consumer = new EventConsumer(node.log(), offset)) {
       producer.submit("a".getBytes(UTF_8)).join();
       producer.submit("b".getBytes(UTF_8)).join();
-      backUp(group, backup); // The backup also triggers a snapshot.
+      group.backUp(backup); // The backup also triggers a snapshot.
       producer.submit("c".getBytes(UTF_8)).join();
       consumer.consumeNext(consumed::add);
     }
@@ -53,7 +51,7 @@ class EventLogRestartTest {
     assertThat(consumed).containsExactly("a", "b", "c");
 
     LocalCluster restored = new LocalCluster(tempDir.resolve("restored"), backend, 1);
-    restore(restored, backup);
+    restored.restore(backup);
     try (QuorateNode node = restored.start("n1", new EventLog());
         EventConsumer consumer = new EventConsumer(node.log(), offset)) {
       assertThatThrownBy(() -> consumer.consumeNext(consumed::add)).isInstanceOf(EventsGone.class);

@@ -2,9 +2,7 @@
 
 package io.quorate.it.backup;
 
-import static io.quorate.it.backup.BackupSteps.backUp;
 import static io.quorate.it.backup.BackupSteps.readWords;
-import static io.quorate.it.backup.BackupSteps.restore;
 import static io.quorate.it.backup.BackupSteps.wordListCluster;
 import static io.quorate.it.backup.WordListStateMachine.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -46,7 +44,7 @@ class GroupIdTest {
       Session writes;
       Session closes;
       try (QuorateNode node = group.start("n1")) {
-        writes = client.log().openSession().join();
+        writes = openFrom(10, client);
         closes = client.log().openSession().join();
         writes.submit(bytes("old")).join();
         assertThat(readWords(node)).isEqualTo("old");
@@ -55,7 +53,7 @@ class GroupIdTest {
 
       try (QuorateNode node = group.start("n1");
           QuorateClient fresh = group.connect()) {
-        Session first = fresh.log().openSession().join();
+        Session first = openFrom(writes.id(), fresh);
         Session second = fresh.log().openSession().join();
         assertThat(List.of(first.id(), second.id())).containsExactly(writes.id(), closes.id());
         first.submit(bytes("a")).join();
@@ -69,6 +67,12 @@ class GroupIdTest {
         assertThat(readWords(node)).isEqualTo("a b c");
       }
     }
+  }
+
+  /** A session's id is its log index, and a new group writes a varying number of entries. */
+  private static Session openFrom(long id, QuorateClient client) {
+    Session session = client.log().openSession().join();
+    return session.id() >= id ? session : openFrom(id, client);
   }
 
   @ParameterizedTest
@@ -87,10 +91,10 @@ class GroupIdTest {
         session = client.log().openSession().join();
         session.submit(bytes("before")).join();
         assertThat(awaitId(node)).isEqualTo(id);
-        assertThat(backUp(group, backup).groupId()).hasToString(id);
+        assertThat(group.backUp(backup).groupId()).hasToString(id);
       }
       deleteData();
-      restore(group, backup);
+      group.restore(backup);
 
       try (QuorateNode node = group.start("n1")) {
         session.submit(bytes("after")).join();

@@ -2,10 +2,10 @@
 
 package io.quorate.it.backup;
 
-import static io.quorate.it.backup.BackupSteps.backUp;
+import static io.quorate.it.backup.BackupSteps.append;
+import static io.quorate.it.backup.BackupSteps.backupWithOneWord;
 import static io.quorate.it.backup.BackupSteps.plan;
 import static io.quorate.it.backup.BackupSteps.readWords;
-import static io.quorate.it.backup.BackupSteps.restore;
 import static io.quorate.it.backup.BackupSteps.wordListCluster;
 import static io.quorate.it.backup.WordListStateMachine.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -59,7 +59,7 @@ class RestoredGroupsTest {
           wordListCluster(tempDir.resolve("g" + step), MIGRATION_PATH.get(step), 1);
       boolean last = step == MIGRATION_PATH.size() - 1;
       if (step > 0) {
-        restore(group, backup);
+        group.restore(backup);
       }
       var builder = QuorateNode.builder(group.config("n1"), new WordListStateMachine());
       if (last) { // only the last group has a handler, so the effect stays pending until then
@@ -75,14 +75,14 @@ class RestoredGroupsTest {
           Session first = node.log().openSession().join();
           receipts.add(first.submitRepeatable(bytes("first"), tickets::add).join());
           for (String word : List.of("soon", "never", "mail")) {
-            receipts.add(node.log().submitIdempotent(bytes(word)).join());
+            receipts.add(append(node, word));
           }
         } else {
           Receipt again = node.log().repeat(tickets.getFirst()).join();
           assertThat(again.index()).isEqualTo(receipts.getFirst().index());
           assertThat(again.result()).isEqualTo(bytes("1"));
         }
-        receipts.add(node.log().submitIdempotent(bytes("step" + step)).join());
+        receipts.add(append(node, "step" + step));
         assertThat(receipts).extracting(Receipt::index).isSorted().doesNotHaveDuplicates();
         assertThat(receipts).extracting(Receipt::epoch).isSorted();
         // Retry the assertion, because the timer may fire between reading the counter and reading
@@ -99,7 +99,7 @@ class RestoredGroupsTest {
               .hasSize(10);
         } else {
           backup = tempDir.resolve("backup" + step).toString();
-          BackupManifest manifest = backUp(group, backup);
+          BackupManifest manifest = group.backUp(backup);
           assertThat(manifest.backend()).isEqualTo(MIGRATION_PATH.get(step));
           assertThat(manifest.stateMachine()).isEqualTo("diary");
           assertThat(manifest.index()).isGreaterThanOrEqualTo(receipts.getLast().index());
@@ -116,12 +116,7 @@ class RestoredGroupsTest {
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos"})
   void unrestoredMembersCreateNoGroup(String backend) throws IOException {
-    LocalCluster old = wordListCluster(tempDir.resolve("old"), "raft", 1);
-    String backup = tempDir.resolve("backup").toString();
-    try (QuorateNode node = old.start("n1")) {
-      node.log().submitIdempotent(bytes("kept")).join();
-      backUp(old, backup);
-    }
+    String backup = backupWithOneWord(tempDir);
     LocalCluster group = wordListCluster(tempDir.resolve("new"), backend, 3);
     RestorePlan first = plan(group, backup, Optional.of("n1"), OptionalLong.empty());
     first.carryOut(BackupProgress.NONE);
@@ -142,10 +137,10 @@ class RestoredGroupsTest {
     String older = tempDir.resolve("older").toString();
     String backup = tempDir.resolve("backup").toString();
     try (LocalCluster old = wordListCluster(tempDir.resolve("old"), "raft", 1).startAll()) {
-      old.node("n1").log().submitIdempotent(bytes("a")).join();
-      backUp(old, older);
-      old.node("n1").log().submitIdempotent(bytes("b")).join();
-      backUp(old, backup);
+      append(old.node("n1"), "a");
+      old.backUp(older);
+      append(old.node("n1"), "b");
+      old.backUp(backup);
     }
     try (LocalCluster group = wordListCluster(tempDir.resolve("new"), backend, 2)) {
       RestorePlan interrupted = plan(group, backup, Optional.empty(), OptionalLong.empty());
@@ -160,7 +155,7 @@ class RestoredGroupsTest {
       // This is the state after a crash that follows the first directory or the root manifest.
       plan(group, backup, Optional.of("n2"), OptionalLong.of(interrupted.restore()))
           .carryOut(BackupProgress.NONE);
-      assertThatThrownBy(() -> restore(group, older)).hasMessageContaining(" already ");
+      assertThatThrownBy(() -> group.restore(older)).hasMessageContaining(" already ");
 
       RestorePlan repeated = plan(group, backup, Optional.empty(), OptionalLong.empty());
       repeated.carryOut(BackupProgress.NONE);
@@ -170,21 +165,19 @@ class RestoredGroupsTest {
       assertThat(receipt.index()).isGreaterThan(repeated.index());
       assertThat(readWords(group.node("n2"))).isEqualTo("a b c");
       group.killAll();
-      assertThatThrownBy(() -> restore(group, backup)).hasMessageContaining(" already ");
+      assertThatThrownBy(() -> group.restore(backup)).hasMessageContaining(" already ");
     }
   }
 
   @Test
   void membersRestoredSeparatelyFormOneGroup() throws IOException {
-    LocalCluster old = wordListCluster(tempDir.resolve("old"), "vsr", 3);
+
     String backup = tempDir.resolve("backup").toString();
-    try (QuorateNode n1 = old.start("n1");
-        QuorateNode n2 = old.start("n2");
-        QuorateNode n3 = old.start("n3")) {
-      n1.log().openSession().join().submit(bytes("kept")).join();
-      backUp(old, backup);
+    try (LocalCluster old = wordListCluster(tempDir.resolve("old"), "vsr", 3).startAll()) {
+      old.node("n1").log().openSession().join().submit(bytes("kept")).join();
+      old.backUp(backup);
       // The backup must have been taken from a follower.
-      for (QuorateNode node : List.of(n1, n2, n3)) {
+      for (QuorateNode node : old.nodes()) {
         boolean leads = node.status().protocol().role() == Role.LEADER;
         assertThat(leads && node.status().counters().getOrDefault("snapshots_taken", 0L) > 0)
             .isFalse();
@@ -197,17 +190,13 @@ class RestoredGroupsTest {
       plan(group, backup, Optional.of(other), OptionalLong.of(first.restore()))
           .carryOut(BackupProgress.NONE);
     }
-    try (QuorateNode n1 = group.start("n1");
-        QuorateNode n2 = group.start("n2");
-        QuorateNode n3 = group.start("n3")) {
-      Receipt receipt = n3.log().openSession().join().submit(bytes("more")).join();
+    try (var _ = group.startAll()) {
+      Receipt receipt = group.node("n3").log().openSession().join().submit(bytes("more")).join();
       assertThat(receipt.epoch()).isGreaterThan(first.epoch());
       assertThat(receipt.index()).isGreaterThan(first.index());
-      for (QuorateNode node : List.of(n1, n2)) {
-        assertThat(readWords(node)).isEqualTo("kept more");
-      }
+      assertThat(group.nodes()).map(BackupSteps::readWords).containsOnly("kept more");
     }
-    assertThatThrownBy(() -> restore(group, backup))
+    assertThatThrownBy(() -> group.restore(backup))
         .isInstanceOf(StartException.class)
         .hasMessageContaining(group.data("n1") + " already contains replica files");
   }

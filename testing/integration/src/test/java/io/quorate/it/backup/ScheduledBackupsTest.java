@@ -2,8 +2,8 @@
 
 package io.quorate.it.backup;
 
+import static io.quorate.it.backup.BackupSteps.append;
 import static io.quorate.it.backup.BackupSteps.wordListCluster;
-import static io.quorate.it.backup.WordListStateMachine.bytes;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,7 +42,7 @@ class ScheduledBackupsTest {
         wordListCluster(tempDir, "raft", 3)
             .configure("backup { to = \"%s\", every = 1 s, keep = 2 }".formatted(backups));
     try (group) {
-      group.startAll().node("n1").log().submitIdempotent(bytes("kept")).join();
+      append(group.startAll().node("n1"), "kept");
       awaitNewer(backups, "");
       String first = newest(backups);
       awaitNewer(backups, first);

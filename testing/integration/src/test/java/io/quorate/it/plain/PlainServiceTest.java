@@ -7,7 +7,6 @@ import static io.quorate.it.plain.PlainClient.get;
 import static io.quorate.it.plain.PlainClient.increment;
 import static io.quorate.it.plain.PlainClient.put;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
@@ -38,10 +37,7 @@ import io.quorate.grpc.proto.SubmitResponse;
 import io.quorate.grpc.proto.WatchKeysRequest;
 import io.quorate.grpc.proto.WatchRequest;
 import io.quorate.node.BackendSwitchOptions;
-import io.quorate.node.Backups;
-import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateNode;
-import io.quorate.node.backup.BackupProgress;
 import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.ContractTestStateMachine;
@@ -50,8 +46,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -367,15 +361,11 @@ final class PlainServiceTest {
   @Tag("full")
   void sessionSurvivesABackendSwitch() {
     try (var cluster = store("raft", 3).startAll();
-        var client = PlainClient.toFollower(cluster);
-        QuorateClient admin = cluster.connect()) {
+        var client = PlainClient.toFollower(cluster)) {
       Session session = client.open();
       assertThat(client.count(session, 1)).isEqualTo(1);
       cluster.awaitReady();
-      var options = BackendSwitchOptions.to("vsr", cluster.configFile());
-      // The checks before a switch can time out on a busy machine.
-      Await.untilAsserted(
-          () -> assertThatCode(() -> admin.switchBackend(options)).doesNotThrowAnyException());
+      cluster.switchBackend(BackendSwitchOptions.to("vsr", cluster.configFile()));
       assertThat(client.count(session, 1)).isEqualTo(1);
       assertThat(client.count(session, 2)).isEqualTo(2);
     }
@@ -385,18 +375,13 @@ final class PlainServiceTest {
   void sessionFromBeforeARestoreIsRefused() throws IOException {
     String backup = directory.resolve("backup").toString();
     try (var cluster = store("raft", 1);
-        var client = PlainClient.to(cluster.start("n1"));
-        QuorateClient admin = cluster.connect()) {
+        var client = PlainClient.to(cluster.start("n1"))) {
       Session session = client.open();
       client.count(session, 1);
-      Backups backups = Backups.configured(cluster.configFile(), Map.of());
-      backups.take(admin, backup, BackupProgress.NONE);
+      cluster.backUp(backup);
       client.count(session, 2);
       cluster.wipe("n1");
-      backups
-          .planRestore(
-              backup, cluster.configFile(), Map.of(), Optional.empty(), OptionalLong.empty())
-          .carryOut(BackupProgress.NONE);
+      cluster.restore(backup);
       cluster.start("n1");
       assertStatus(Code.FAILED_PRECONDITION, "restore", () -> client.count(session, 2));
       assertThat(client.count(client.open(), 1)).isEqualTo(2);

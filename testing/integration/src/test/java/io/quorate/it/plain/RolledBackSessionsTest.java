@@ -9,7 +9,6 @@ import io.grpc.Status.Code;
 import io.quorate.api.Session;
 import io.quorate.api.error.ConsensusException;
 import io.quorate.it.process.Directories;
-import io.quorate.it.process.TcpRelay;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.config.Endpoint;
@@ -18,6 +17,7 @@ import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
 import io.quorate.sim.local.LocalCluster;
+import io.quorate.sim.local.TcpRelay;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,12 +40,12 @@ final class RolledBackSessionsTest {
   @Test
   void lostSessionsCannotUseOrCloseTheSessionsThatHaveTheirIds() throws IOException {
     try (var cluster = new LocalCluster(directory, "raft", 1, KvStateMachine::new).startAll();
-        var relay = new TcpRelay(cluster.node("n1").address());
+        var relay = TcpRelay.to(cluster.node("n1").address());
         var old =
             QuorateClient.connect(
                 GroupConfig.load(
                     cluster.configFile(),
-                    Map.of("members.n1", relay.address(), "pin-addresses", "true")))) {
+                    Map.of("members.n1", relay.endpoint().toString(), "pin-addresses", "true")))) {
       Session kept = old.log().openSession().join();
       cluster.stop("n1");
       Path copy = directory.resolve("copy");

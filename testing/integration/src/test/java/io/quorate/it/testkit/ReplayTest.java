@@ -13,10 +13,7 @@ import io.quorate.it.testkit.CashRegisterStateMachines.OldCommand;
 import io.quorate.it.testkit.CashRegisterStateMachines.RegisterV1;
 import io.quorate.it.testkit.CashRegisterStateMachines.RegisterV2;
 import io.quorate.it.testkit.CashRegisterStateMachines.Total;
-import io.quorate.node.Backups;
-import io.quorate.node.QuorateClient;
 import io.quorate.node.Replay;
-import io.quorate.node.backup.BackupProgress;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
@@ -180,9 +177,7 @@ final class ReplayTest {
     start("raft");
     pay(5);
     String backup = tempDir.resolve("backup").toString();
-    try (QuorateClient client = group.connect()) {
-      Backups.unconfigured().take(client, backup, BackupProgress.NONE);
-    }
+    group.backUp(backup);
     Replay replay = Replay.of(backup);
 
     assertThat(replay.run(new RegisterV2()).skipped())

@@ -10,6 +10,7 @@ import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.node.BackendSwitchOptions;
+import io.quorate.node.Backups;
 import io.quorate.node.ClientSettings;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.LastSurvivor;
@@ -17,6 +18,8 @@ import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.QuorateStorage;
+import io.quorate.node.backup.BackupManifest;
+import io.quorate.node.backup.BackupProgress;
 import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.EchoStateMachine;
@@ -31,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
@@ -255,6 +259,20 @@ public final class LocalCluster implements AutoCloseable {
     try (LastSurvivor survivor = LastSurvivor.open(config(name))) {
       survivor.goOnAlone();
     }
+  }
+
+  /** Backs up the running group. */
+  public BackupManifest backUp(String to) throws IOException {
+    try (QuorateClient client = connect()) {
+      return Backups.configured(configFile(), Map.of()).take(client, to, BackupProgress.NONE);
+    }
+  }
+
+  /** Restores all members from a backup, without starting any. */
+  public void restore(String from) throws IOException {
+    Backups.configured(configFile(), Map.of())
+        .planRestore(from, configFile(), Map.of(), Optional.empty(), OptionalLong.empty())
+        .carryOut(BackupProgress.NONE);
   }
 
   public QuorateNode start(String name) {
