@@ -31,13 +31,10 @@ import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.core.port.CommandTracer;
 import io.quorate.core.session.Nonce;
 import io.quorate.node.ClientSettings;
-import io.quorate.node.ConfigBuilder;
 import io.quorate.node.QuorateClient;
-import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.EchoStateMachine;
-import io.quorate.sim.contract.FreePorts;
-import java.io.IOException;
+import io.quorate.sim.local.LocalCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,7 +42,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,12 +67,7 @@ final class CommandSpansTest {
   private final InMemorySpanExporter exporter = InMemorySpanExporter.create();
   private final OpenTelemetry telemetry = telemetry(Sampler.parentBased(Sampler.alwaysOn()));
   private final CommandSpans spans = new CommandSpans(telemetry, 1);
-  private final List<QuorateNode> nodes = new ArrayList<>();
-
-  @AfterEach
-  void stop() {
-    nodes.forEach(QuorateNode::close);
-  }
+  @AutoClose private LocalCluster group;
 
   private OpenTelemetry telemetry(Sampler sampler) {
     return OpenTelemetrySdk.builder()
@@ -87,29 +79,26 @@ final class CommandSpansTest {
         .build();
   }
 
-  private ConfigBuilder group(int members) throws IOException {
-    ConfigBuilder group =
-        QuorateConfig.builder()
-            .set("group", "orders")
-            .set("backend", "raft")
-            .set("data-dir", directory.toString());
-    List<Integer> ports = FreePorts.nextPorts(members);
-    for (int i = 1; i <= members; i++) {
-      group.member("n" + i, "127.0.0.1:" + ports.get(i - 1));
-    }
-    return group;
+  private void configure(int members) {
+    group = new LocalCluster(directory, "raft", members, StrictEchoMachine::new);
   }
 
-  private QuorateNode start(ConfigBuilder group, String node, CommandSpans tracer) {
-    QuorateNode started =
-        QuorateNode.builder(group.node(node), new StrictEchoMachine()).tracer(tracer).start();
-    nodes.add(started);
-    return started;
+  private QuorateNode start(String node, CommandSpans tracer) {
+    return group
+        .withStarter(
+            config -> QuorateNode.builder(config, new StrictEchoMachine()).tracer(tracer).start())
+        .start(node);
+  }
+
+  /** Starts a single replica, and opens a session on it. */
+  private Session openSession(CommandSpans tracer) {
+    configure(1);
+    return start("n1", tracer).log().openSession().join();
   }
 
   /** Waits until all replicas have applied the given index. */
   private void waitForReplicas(long index) {
-    for (QuorateNode node : nodes) {
+    for (QuorateNode node : group.nodes()) {
       var _ = node.log().read(COMMAND, ReadConsistency.local(index)).join();
     }
   }
@@ -142,14 +131,15 @@ final class CommandSpansTest {
 
   @Test
   void aCommandIsOneTraceFromItsClientToEveryReplica() throws Exception {
-    ConfigBuilder group = group(3);
+    configure(3);
     for (String node : List.of("n1", "n2", "n3")) {
-      start(group, node, spans);
+      start(node, spans);
     }
     Span request = telemetry.getTracer("test").spanBuilder("request").startSpan();
     Receipt receipt;
     try (QuorateClient client =
-            QuorateClient.connect(group.clients(), ClientSettings.DEFAULT.withTracer(spans));
+            QuorateClient.connect(
+                group.config("n1").groupConfig(), ClientSettings.DEFAULT.withTracer(spans));
         Session session = client.log().openSession().join();
         Scope scope = request.makeCurrent()) {
       receipt = session.submit(COMMAND).join();
@@ -212,11 +202,10 @@ final class CommandSpansTest {
 
   @Test
   void retriedCommandIsTracedOnce() throws Exception {
-    QuorateNode node = start(group(1), "n1", spans);
     List<byte[]> tickets = new ArrayList<>();
-    Session session = node.log().openSession().join();
+    Session session = openSession(spans);
     Receipt first = session.submitRepeatable(COMMAND, tickets::add).join();
-    Receipt second = node.log().repeat(tickets.getFirst()).join();
+    Receipt second = group.node("n1").log().repeat(tickets.getFirst()).join();
 
     assertThat(second.index()).isEqualTo(first.index());
     assertThat(submitted(1)).hasSize(1);
@@ -226,11 +215,11 @@ final class CommandSpansTest {
 
   @Test
   void replayIsNotTraced() throws Exception {
-    ConfigBuilder group = group(1);
-    try (QuorateNode before = QuorateNode.start(group.node("n1"), new StrictEchoMachine())) {
+    configure(1);
+    try (QuorateNode before = group.start("n1")) {
       var _ = before.log().openSession().join().submit(COMMAND).join();
     }
-    QuorateNode node = start(group, "n1", spans);
+    QuorateNode node = start("n1", spans);
     Receipt receipt = node.log().openSession().join().submit(COMMAND).join();
 
     assertThat(named("quorate.apply"))
@@ -241,8 +230,7 @@ final class CommandSpansTest {
   @Test
   void clientsAndReplicasChooseTheSameCommandsAsTheSampler() throws Exception {
     CommandSpans half = new CommandSpans(telemetry(Sampler.traceIdRatioBased(0.5)), 0.5);
-    QuorateNode node = start(group(1), "n1", half);
-    Session session = node.log().openSession().join();
+    Session session = openSession(half);
     for (int i = 0; i < 200; i++) {
       var _ = session.submit(COMMAND).join();
     }
@@ -254,8 +242,7 @@ final class CommandSpansTest {
 
   @Test
   void batchSpansLinkToCaller() throws Exception {
-    QuorateNode node = start(group(1), "n1", spans);
-    Session session = node.log().openSession().join();
+    Session session = openSession(spans);
     Span request = telemetry.getTracer("test").spanBuilder("request").startSpan();
     List<CompletableFuture<Receipt>> answers;
     try (Scope scope = request.makeCurrent()) {
@@ -272,8 +259,7 @@ final class CommandSpansTest {
 
   @Test
   void failureSpanOmitsMessage() throws Exception {
-    QuorateNode node = start(group(1), "n1", spans);
-    Session session = node.log().openSession().join();
+    Session session = openSession(spans);
     assertThatThrownBy(() -> session.submit(new byte[0]).join())
         .hasCauseInstanceOf(CommandFailed.class);
 
@@ -288,11 +274,11 @@ final class CommandSpansTest {
 
   @Test
   void nodeWithoutTracerExportsNoSpans() throws Exception {
-    ConfigBuilder group = group(3);
-    nodes.add(QuorateNode.start(group.node("n1"), new StrictEchoMachine()));
-    nodes.add(QuorateNode.start(group.node("n2"), new StrictEchoMachine()));
-    start(group, "n3", spans);
-    Receipt receipt = nodes.getFirst().log().openSession().join().submit(COMMAND).join();
+    configure(3);
+    group.start("n1");
+    group.start("n2");
+    start("n3", spans);
+    Receipt receipt = group.node("n1").log().openSession().join().submit(COMMAND).join();
     waitForReplicas(receipt.index());
 
     assertThat(named("quorate.submit")).isEmpty();
@@ -324,8 +310,7 @@ final class CommandSpansTest {
   @Test
   void samplerFailureDoesNotAffectCommands() throws Exception {
     CommandSpans broken = new CommandSpans(telemetry(new ThrowingSampler()), 1);
-    QuorateNode node = start(group(1), "n1", broken);
-    Session session = node.log().openSession().join();
+    Session session = openSession(broken);
 
     assertThat(session.submit(COMMAND).join().result()).isEqualTo(COMMAND);
     assertThat(session.submit(COMMAND).join().result()).isEqualTo(COMMAND);

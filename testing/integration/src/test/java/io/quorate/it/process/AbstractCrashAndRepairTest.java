@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.disk.LogStorageType;
-import io.quorate.node.QuorateClient;
 import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
@@ -46,10 +45,8 @@ abstract class AbstractCrashAndRepairTest extends AbstractCrashTest {
     Await.until(
         () -> repairedEntryCount(victim) > 0, () -> "nothing was repaired: " + group.reports());
     group.awaitStatus(status -> assertThat(status).contains("repaired slots"));
-    try (QuorateClient directClient = group.connectOnly(victim)) {
-      assertThat(KvTestUtils.scanAll(directClient, "c-", ReadConsistency.local(0)))
-          .isEqualTo(KvTestUtils.scanAll(client, "c-", ReadConsistency.LINEARIZABLE));
-    }
+    assertThat(group.localItems(victim, "c-"))
+        .isEqualTo(KvTestUtils.scanAll(client, "c-", ReadConsistency.LINEARIZABLE));
     group.process(victim).close();
     assertThat(FileCorruptor.inspectionVerdict(group.layout().data(victim))).startsWith("sound");
   }

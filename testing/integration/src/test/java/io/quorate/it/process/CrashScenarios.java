@@ -77,12 +77,9 @@ final class CrashScenarios {
         status -> assertThat(status).doesNotContain("unreachable").contains("leader", "follower"));
 
     List<Item> expected = KvTestUtils.scanAll(client, prefix, ReadConsistency.LINEARIZABLE);
-    try (QuorateClient directClient = group.connectOnly(victim)) {
-      assertThat(
-              KvTestUtils.scanAll(directClient, prefix, ReadConsistency.local(0)).equals(expected))
-          .as("the state of " + victim + " matches the group's state")
-          .isTrue();
-    }
+    assertThat(group.localItems(victim, prefix).equals(expected))
+        .as("the state of " + victim + " matches the group's state")
+        .isTrue();
   }
 
   private static String line(String status, String node) {

@@ -5,22 +5,14 @@ package io.quorate.it.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.ReadConsistency;
-import io.quorate.node.ClientSettings;
-import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.local.LocalCluster;
-import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -39,142 +31,74 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LargeBackupTest {
   private static final int MEBIBYTES = Integer.getInteger("quorate.test.mebibytes", 1024);
   private static final int OUTSTANDING = 16;
-  private static final ClientSettings LONG_TIMEOUT =
-      MultiProcessCluster.LONG_TIMEOUT.withTimeout(Duration.ofMinutes(3));
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   /** Only the optimizing compiler uses the processor's SHA-256 instructions. */
   private static final String OPTIMIZE = "-XX:TieredStopAtLevel=4";
 
   @TempDir private Path tempDir;
-
-  private final List<TestProcess> started = new ArrayList<>();
+  private final AtomicLong responses = new AtomicLong();
 
   @ParameterizedTest
   @CsvSource({"raft, s3", "s3, vsr", "vsr, paxos", "paxos, raft"})
   void stateLargerThanHeapIsBackedUpAndRestored(String from, String to) throws IOException {
     String backup = tempDir.resolve("backup").toString();
-    long acknowledged;
-    try (S3ServerProcess bucket = S3ServerProcess.start(tempDir)) {
-      String store =
-          "s3 { store = bucket, bucket = groups, endpoint = \"%s\", credentials = none }"
-              .formatted(bucket.url());
-      Path old = config("old", from, 3, store);
-      for (String node : List.of("n1", "n2", "n3")) {
-        start(old, node);
+    try (S3ServerProcess bucket = S3ServerProcess.start(tempDir);
+        MultiProcessCluster old = configure("old", from, 3, bucket);
+        MultiProcessCluster next = configure("next", to, 1, bucket)) {
+      QuorateClient client = old.startAll().client();
+      submit(client, "grow " + MEBIBYTES).join();
+      for (int i = 0; i < OUTSTANDING; i++) {
+        submitUntilClosed(client);
       }
-      try (QuorateClient client =
-          QuorateClient.connect(GroupConfig.load(old, Map.of()), LONG_TIMEOUT)) {
-        submit(client, "grow " + MEBIBYTES).join();
-        AtomicLong responses = new AtomicLong();
-        AtomicLong slowestNanos = new AtomicLong();
-        AtomicBoolean ending = new AtomicBoolean();
-        for (int i = 0; i < OUTSTANDING; i++) {
-          load(client, responses, slowestNanos, ending);
-        }
-        Await.until(() -> responses.get() > 1000, () -> "the load made no progress");
-        acknowledged = responses.get();
-        run("backup", "--to", backup, "--config", old.toString());
-        ending.set(true);
-        print(
-            "commands during the backup: "
-                + (responses.get() - acknowledged)
-                + ", maximum latency: "
-                + slowestNanos.get() / 1_000_000
-                + " ms");
-      }
-      printPeakMemory();
-      started.forEach(TestProcess::close);
-      started.clear();
+      Await.until(() -> responses.get() > 1000, () -> "the load made no progress");
+      long acknowledged = responses.get();
 
+      run("backup", "--to", backup, "--config", old.layout().config());
+      old.close();
       run("verify", backup);
-      Path next = config("next", to, 1, store);
-      run("restore", backup, "--config", next.toString());
-      long startNanos = System.nanoTime();
-      start(next, "n1");
-      try (QuorateClient client =
-          QuorateClient.connect(GroupConfig.load(next, Map.of()), LONG_TIMEOUT)) {
-        String[] state =
-            new String(
-                    client.log().read(new byte[0], ReadConsistency.LINEARIZABLE).join(),
-                    StandardCharsets.UTF_8)
-                .split(" ", 2);
-        print("first response from the restored group after " + millisSince(startNanos) + " ms");
-        assertThat(Long.parseLong(state[0])).isGreaterThan(acknowledged);
-        assertThat(state[1]).isEqualTo(Integer.toString(MEBIBYTES));
-        submit(client, "more").join();
-      }
-      printPeakMemory();
-    } finally {
-      started.forEach(TestProcess::close);
+      run("restore", backup, "--config", next.layout().config());
+
+      next.start("n1");
+      var read = next.client().log().read(new byte[0], ReadConsistency.LINEARIZABLE, TIMEOUT);
+      String[] state = new String(read.join(), StandardCharsets.UTF_8).split(" ", 2);
+      assertThat(Long.parseLong(state[0])).isGreaterThan(acknowledged);
+      assertThat(state[1]).isEqualTo(Integer.toString(MEBIBYTES));
+      submit(next.client(), "more").join();
     }
   }
 
-  private Path config(String name, String backend, int members, String more) {
-    return new LocalCluster(tempDir.resolve(name), backend, members)
-        .set("group", name)
-        .configure(more)
-        .configFile();
-  }
-
-  private void start(Path config, String node) {
-    TestProcess jvm =
-        TestProcess.java(LargeSnapshotNode.class, config.toString(), node)
-            .jvmOptions(QuorateJvm.SMALL_HEAP, OPTIMIZE)
-            .directory(tempDir)
-            .start();
-    started.add(jvm);
-    jvm.awaitLine(node);
+  private MultiProcessCluster configure(
+      String name, String backend, int size, S3ServerProcess bucket) {
+    var group =
+        new MultiProcessCluster(
+            new LocalCluster(tempDir.resolve(name), backend, size)
+                .set("group", name)
+                .withBucket(bucket.url()));
+    return group.withLauncher(
+        node -> group.serve(node, LargeSnapshotStateMachine.class).jvmOptions(OPTIMIZE));
   }
 
   private void run(String... words) {
-    long startNanos = System.nanoTime();
-    String output =
-        QuorateJvm.current(tempDir)
-            .jvmOptions(OPTIMIZE)
-            .arguments("admin")
-            .arguments(words)
-            .timeout(Duration.ofMinutes(10))
-            .run();
-    print(words[0] + " took " + millisSince(startNanos) + " ms: " + output.strip());
+
+    QuorateJvm.current(tempDir)
+        .jvmOptions(OPTIMIZE)
+        .arguments("admin")
+        .arguments(words)
+        .timeout(Duration.ofMinutes(10))
+        .run();
   }
 
   private static CompletableFuture<?> submit(QuorateClient client, String command) {
-    return client.log().submitIdempotent(command.getBytes(StandardCharsets.UTF_8));
+    return client.log().submitIdempotent(command.getBytes(StandardCharsets.UTF_8), TIMEOUT);
   }
 
-  private static void load(
-      QuorateClient client, AtomicLong responses, AtomicLong slowestNanos, AtomicBoolean ending) {
-    long sent = System.nanoTime();
+  private void submitUntilClosed(QuorateClient client) {
     var _ =
         submit(client, "more")
             .thenRun(() -> {
               responses.incrementAndGet();
-              slowestNanos.accumulateAndGet(System.nanoTime() - sent, Math::max);
-              if (!ending.get()) {
-                load(client, responses, slowestNanos, ending);
-              }
+              submitUntilClosed(client);
             });
-  }
-
-  /** Prints the peak resident memory of each child process, if {@code /proc} is available. */
-  private static void printPeakMemory() throws IOException {
-    for (ProcessHandle child : ProcessHandle.current().children().toList()) {
-      Path status = Path.of("/proc", Long.toString(child.pid()), "status");
-      if (Files.isReadable(status)) {
-        for (String line : Files.readAllLines(status)) {
-          if (line.startsWith("VmHWM")) {
-            print("process " + child.pid() + ": " + line.replaceAll("\\s+", " "));
-          }
-        }
-      }
-    }
-  }
-
-  private static long millisSince(long nanos) {
-    return (System.nanoTime() - nanos) / 1_000_000;
-  }
-
-  private static void print(String line) {
-    System.out.println(line);
   }
 }

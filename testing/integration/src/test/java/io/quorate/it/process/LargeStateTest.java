@@ -8,15 +8,13 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
-import io.quorate.node.ConfigBuilder;
 import io.quorate.node.QuorateClient;
-import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.config.Endpoint;
 import io.quorate.rocksdb.RocksState;
 import io.quorate.rocksdb.RocksStateMachine;
 import io.quorate.sim.contract.Await;
-import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -25,10 +23,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -51,16 +52,19 @@ class LargeStateTest {
   private static final int OUTSTANDING = 32;
 
   @TempDir private Path tempDir;
+  private LocalCluster group;
+  private final Map<String, RocksState> states = new HashMap<>();
 
   private final AtomicLong longestApplyNanos = new AtomicLong();
   private final AtomicLong longestCaptureNanos = new AtomicLong();
 
   /** A state machine that writes random values to 64 keys per command. */
-  private final class RandomDataMachine implements RocksStateMachine, AutoCloseable {
+  private final class RandomDataMachine implements RocksStateMachine {
     private final RocksState state;
 
-    RandomDataMachine(NodeId node) {
+    RandomDataMachine(String node) {
       state = RocksState.open(tempDir.resolve("state-" + node));
+      states.put(node, state);
     }
 
     @Override
@@ -95,11 +99,6 @@ class LargeStateTest {
       longestCaptureNanos.accumulateAndGet(busyNanos() - startNanos, Math::max);
       return source;
     }
-
-    @Override
-    public void close() {
-      state.close();
-    }
   }
 
   /**
@@ -119,117 +118,79 @@ class LargeStateTest {
     }
   }
 
-  private record Replica(QuorateNode node, RandomDataMachine machine) implements AutoCloseable {
-    static Replica start(QuorateConfig config, RandomDataMachine machine) {
-      return new Replica(QuorateNode.start(config, machine), machine);
-    }
-
-    byte[] digest() {
-      return node.log().read(new byte[0], ReadConsistency.LINEARIZABLE).join();
-    }
-
-    @Override
-    public void close() {
-      node.close();
-      machine.close();
-    }
+  @AfterEach
+  void stop() {
+    group.names().forEach(group::stop);
+    states.values().forEach(RocksState::close);
   }
 
   @Test
-  void largeStateSurvivesSnapshotsRestartsAndTransfer() throws IOException {
-    ConfigBuilder group =
-        QuorateConfig.builder()
-            .set("group", "large")
-            .set("backend", "raft")
-            .set("data-dir", tempDir.resolve("data"))
-            .set("snapshot.every-log-bytes", "64 GiB")
-            .set("snapshot.keep", 1)
-            .set("raft.retain-bytes", "0 B")
-            .set("raft.retain-slots", 0);
-    for (int i = 1; i <= MEMBERS; i++) {
-      group.member("n" + i, FreePorts.address());
-    }
-    NodeId last = NodeId.of("n" + MEMBERS);
-    Replica first = start(group, NodeId.of("n1"));
-    Replica second = MEMBERS > 1 ? start(group, NodeId.of("n2")) : first;
-    try {
-      Await.until(
-          () -> first.node.status().protocol().leader() != null, () -> "no leader was elected");
-      long startNanos = System.nanoTime();
-      load(first.node, 0, () -> false);
-      print("%d MiB of state written in %d ms", MEBIBYTES, millisSince(startNanos));
-      printPauses("during the initial load");
+  void largeStateSurvivesSnapshotsRestartsAndTransfer() {
+    group =
+        new LocalCluster(tempDir, "raft", MEMBERS)
+            .configure("snapshot { every-log-bytes = 64 GiB, keep = 1 }")
+            .configure("raft { retain-bytes = 0 B, retain-slots = 0 }")
+            .withStarter(
+                config -> QuorateNode.start(config, new RandomDataMachine(config.node().value())))
+            .initialize();
+    group.initialMembers().stream().limit(2).forEach(group::start);
+    group.awaitLeader();
 
-      startNanos = System.nanoTime();
-      CompletableFuture<Void> taken = takeSnapshots(first, second);
-      long more = load(first.node, 1, taken::isDone);
-      taken.join();
-      print("snapshots taken in %d ms, with %d concurrent commands", millisSince(startNanos), more);
-      printPauses("during the snapshots");
-      assertThat(longestCaptureNanos.get()).isPositive();
-
-      takeSnapshots(first, second).join();
-      byte[] digest = first.digest();
-      startNanos = System.nanoTime();
-      if (MEMBERS == 1) {
-        first.close();
-      } else {
-        second.close();
-        second = start(group, NodeId.of("n2"));
-      }
-      Replica restarted = MEMBERS == 1 ? start(group, last) : second;
-      assertThat(restarted.digest()).isEqualTo(digest);
-      print("restarted and caught up in %d ms", millisSince(startNanos));
-      if (MEMBERS == 1) {
-        try (restarted) {
-          addLearner(group, restarted, FreePorts.address());
-        }
-        return;
-      }
-
-      startNanos = System.nanoTime();
-      try (Replica third = start(group, last)) {
-        awaitCopy(third, first, startNanos);
-      }
-    } finally {
-      second.close();
-      first.close();
-    }
-  }
-
-  /**
-   * Adds a learner to a single-replica group. Unlike a three-replica group, this needs disk space
-   * for only two copies of the state.
-   */
-  private void addLearner(ConfigBuilder group, Replica alone, String address) {
-    NodeId node = NodeId.of("n2");
     long startNanos = System.nanoTime();
-    try (QuorateClient client = QuorateClient.connect(group.clients());
-        Replica second =
-            Replica.start(group.joining(node.value(), address), new RandomDataMachine(node))) {
-      client.admin().forced().addLearner(NodeId.of("n1"), node, Endpoint.parse(address)).join();
-      awaitCopy(second, alone, startNanos);
-    }
-  }
+    load(group.node("n1"), 0, () -> false);
+    print("%d MiB of state written in %d ms", MEBIBYTES, millisSince(startNanos));
+    printPauses("during the initial load");
 
-  private void awaitCopy(Replica replica, Replica leader, long startNanos) {
+    startNanos = System.nanoTime();
+    CompletableFuture<Void> taken = takeSnapshots();
+    long more = load(group.node("n1"), 1, taken::isDone);
+    taken.join();
+    print("snapshots taken in %d ms, with %d concurrent commands", millisSince(startNanos), more);
+    printPauses("during the snapshots");
+    assertThat(longestCaptureNanos.get()).isPositive();
+
+    takeSnapshots().join();
+    byte[] digest = readDigest(group.node("n1"));
+    startNanos = System.nanoTime();
+    String restarted = group.names().getLast();
+    group.stop(restarted);
+    states.get(restarted).close();
+    assertThat(readDigest(group.start(restarted))).isEqualTo(digest);
+    print("restarted and caught up in %d ms", millisSince(startNanos));
+
+    startNanos = System.nanoTime();
+    String late = startEmptyReplica();
+    QuorateNode copy = group.node(late);
     Await.until(
         Duration.ofMinutes(25),
-        () -> replica.node.status().appliedSlot() >= leader.node.status().appliedSlot(),
-        () -> "the new replica has only applied slot " + replica.node.status().appliedSlot());
+        () -> copy.status().appliedSlot() >= group.node("n1").status().appliedSlot(),
+        () -> "the new replica has only applied slot " + copy.status().appliedSlot());
     print("the new replica caught up in %d ms", millisSince(startNanos));
     printPauses("during the snapshot transfer");
-    assertThat(replica.node.metrics().snapshotsInstalled().sum()).isEqualTo(1);
-    assertThat(replica.machine.query(new byte[0])).isEqualTo(leader.machine.query(new byte[0]));
+    assertThat(copy.metrics().snapshotsInstalled().sum()).isEqualTo(1);
+    assertThat(states.get(late).digest()).isEqualTo(states.get("n1").digest());
   }
 
-  private Replica start(ConfigBuilder group, NodeId node) {
-    return Replica.start(group.node(node.value()), new RandomDataMachine(node));
+  /** A single replica gets a learner, which needs disk space for only two copies of the state. */
+  private String startEmptyReplica() {
+    if (MEMBERS > 1) {
+      group.start("n" + MEMBERS);
+      return "n" + MEMBERS;
+    }
+    Endpoint address = Endpoint.parse(group.join("n2"));
+    try (QuorateClient client = group.connect()) {
+      client.admin().forced().addLearner(NodeId.of("n1"), NodeId.of("n2"), address).join();
+    }
+    return "n2";
   }
 
-  private static CompletableFuture<Void> takeSnapshots(Replica first, Replica second) {
-    CompletableFuture<Void> one = first.node.takeSnapshot();
-    return first == second ? one : CompletableFuture.allOf(one, second.node.takeSnapshot());
+  private static byte[] readDigest(QuorateNode node) {
+    return node.log().read(new byte[0], ReadConsistency.LINEARIZABLE).join();
+  }
+
+  private CompletableFuture<Void> takeSnapshots() {
+    return CompletableFuture.allOf(
+        group.nodes().stream().map(QuorateNode::takeSnapshot).toArray(CompletableFuture<?>[]::new));
   }
 
   /**

@@ -59,8 +59,9 @@ class MemberReplacementTest {
     group.process(dead).kill();
     group.join(fresh);
     CliResult replaced =
-        group.run("admin", "replace", dead, fresh + "=" + group.layout().address(fresh));
+        group.run("admin", "replace", dead, fresh + "=" + group.addresses().get(fresh));
     assertThat(replaced.code()).as(replaced + group.output()).isZero();
-    group.forget(dead);
+    group.addresses().remove(dead);
+    group.writeMembers();
   }
 }

@@ -3,16 +3,19 @@
 package io.quorate.it.process;
 
 import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
 import io.quorate.api.Role;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.ClientSettings;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
+import io.quorate.samples.kv.KvResult.Item;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
 import io.quorate.sim.local.LocalCluster;
 import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,7 +46,7 @@ final class MultiProcessCluster implements AutoCloseable {
           .withRetries(Duration.ofMillis(2), Duration.ofMillis(100));
 
   private final LocalCluster layout;
-  private final List<String> nodes;
+  private final SortedMap<String, String> addresses = new TreeMap<>();
   private final SortedMap<String, TestProcess> replicas = new TreeMap<>();
   private final List<TestProcess> started = new ArrayList<>();
   private Function<String, TestProcess.Builder> launcher = this::serve;
@@ -52,7 +55,7 @@ final class MultiProcessCluster implements AutoCloseable {
   /** Uses the configuration and the directories of a cluster, without starting any replica. */
   MultiProcessCluster(LocalCluster layout) {
     this.layout = layout;
-    nodes = new ArrayList<>(layout.initialMembers());
+    layout.initialMembers().forEach(node -> addresses.put(node, layout.address(node)));
   }
 
   /** Configures a group with the product's timeouts, and with further settings in HOCON. */
@@ -74,12 +77,28 @@ final class MultiProcessCluster implements AutoCloseable {
     return QuorateJvm.serve(layout.configFile(), node, options);
   }
 
+  /** Returns the command of a replica whose state machine is a class of these tests. */
+  TestProcess.Builder serve(String node, Class<?> machine) {
+    URI classes =
+        URI.create(machine.getProtectionDomain().getCodeSource().getLocation().toString());
+    return serve(node, "--machine", machine.getName(), "--jars", Path.of(classes).toString());
+  }
+
   LocalCluster layout() {
     return layout;
   }
 
   List<String> nodes() {
-    return List.copyOf(nodes);
+    return List.copyOf(addresses.keySet());
+  }
+
+  /** Returns the addresses of the members. Changes reach the file with {@link #writeMembers}. */
+  SortedMap<String, String> addresses() {
+    return addresses;
+  }
+
+  void writeMembers() {
+    layout.configure(onlyMembers(nodes()));
   }
 
   /** Runs a command in this process, with the group's configuration file. */
@@ -106,7 +125,7 @@ final class MultiProcessCluster implements AutoCloseable {
    */
   MultiProcessCluster startAll() {
     try {
-      nodes.stream()
+      nodes().stream()
           .filter(node -> !isRunning(node))
           .map(this::start)
           .toList()
@@ -134,26 +153,29 @@ final class MultiProcessCluster implements AutoCloseable {
     return started.getLast();
   }
 
-  /**
-   * Adds a replica to the file and starts it with {@code --join}, without waiting until it is
-   * ready.
-   */
+  /** Starts a replica at a new address with {@code --join}, without waiting until it is ready. */
   TestProcess join(String node) {
-    String address = FreePorts.address();
-    layout.set("members." + node, address);
-    nodes.add(node);
-    return start(node, serve(node, "--join", address));
+    addresses.put(node, FreePorts.address());
+    return start(node, serve(node, "--join", addresses.get(node)));
   }
 
-  /** Deletes a replica that was removed from the group from the file. */
-  void forget(String node) {
-    nodes.remove(node);
-    layout.configure(onlyMembers(nodes));
+  /** Shuts a replica down gracefully, and asserts that it exits with status 0. */
+  void stop(String node) {
+    detach(node).terminate().awaitSuccess();
+  }
+
+  void stopAll() {
+    List.copyOf(replicas.keySet()).forEach(this::stop);
+  }
+
+  /** Stops tracking a replica, and returns its process. */
+  TestProcess detach(String node) {
+    return Objects.requireNonNull(replicas.remove(node), node + " is not running");
   }
 
   private String onlyMembers(List<String> names) {
     return names.stream()
-        .map(name -> "members.%s = \"%s\"\n".formatted(name, layout.address(name)))
+        .map(name -> "members.%s = \"%s\"\n".formatted(name, addresses.get(name)))
         .reduce("members = null\n", String::concat);
   }
 
@@ -166,7 +188,7 @@ final class MultiProcessCluster implements AutoCloseable {
     return List.copyOf(replicas.values());
   }
 
-  private boolean isRunning(String node) {
+  boolean isRunning(String node) {
     return replicas.containsKey(node) && process(node).isAlive();
   }
 
@@ -187,6 +209,21 @@ final class MultiProcessCluster implements AutoCloseable {
         file,
         Files.readString(layout.configFile()) + "quorate {" + onlyMembers(List.of(node)) + "}");
     return QuorateClient.connect(GroupConfig.load(file, Map.of()), LONG_TIMEOUT);
+  }
+
+  /** Returns the keys with a prefix, as one replica has applied them. */
+  List<Item> localItems(String node, String prefix) throws IOException {
+    try (QuorateClient direct = connectOnly(node)) {
+      return KvTestUtils.scanAll(direct, prefix, ReadConsistency.local(0));
+    }
+  }
+
+  /** Closes the client. The next one reads the configuration file again. */
+  void closeClient() {
+    if (client != null) {
+      client.close();
+      client = null;
+    }
   }
 
   SortedMap<String, ReplicaReport> reports() {
@@ -237,7 +274,7 @@ final class MultiProcessCluster implements AutoCloseable {
     Await.until(
         () -> {
           SortedMap<String, ReplicaReport> reports = reports();
-          return reports.size() == nodes.size()
+          return reports.size() == addresses.size()
               && reports.values().stream().mapToLong(ReplicaReport::appliedIndex).distinct().count()
                   == 1
               && reports.values().stream()
@@ -262,9 +299,7 @@ final class MultiProcessCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    if (client != null) {
-      client.close();
-    }
+    closeClient();
     killAll();
   }
 }

@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.quorate.api.GroupId;
 import io.quorate.core.group.GroupIdentity;
-import io.quorate.node.ClientSettings;
-import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
 import io.quorate.s3.endpoint.S3Endpoint;
 import io.quorate.s3.layout.ObjectKeys;
@@ -19,13 +17,11 @@ import io.quorate.sim.operator.Procedure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,29 +39,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(900)
 @ResourceLock(MultiProcessCluster.CPU)
 final class ProcessProceduresTest {
-  private final SortedMap<String, String> members = new TreeMap<>();
-  private final Map<String, TestProcess> running = new TreeMap<>();
-  private final List<TestProcess> started = new ArrayList<>();
   @TempDir private Path directory;
+  @AutoClose private MultiProcessCluster group;
+  private SortedMap<String, String> members;
   private Path site;
   private String backend;
-  private QuorateClient client;
-  private String settings = "";
-  private int names;
+  private int names = 3;
   private int prefixes;
   private long count;
-
-  @AfterEach
-  void killAll() {
-    client.close();
-    started.forEach(TestProcess::kill);
-    started.forEach(TestProcess::close);
-  }
 
   @ParameterizedTest
   @CsvSource({"raft, raft", "vsr, vsr", "paxos, paxos", "s3, s3", "s3, raft", "paxos, s3"})
   void everyProcedureWorks(String first, String tested) throws IOException {
-    create(first);
+    create(first, "");
     if (!first.equals(tested)) {
       switchTo(tested);
     }
@@ -95,8 +81,7 @@ final class ProcessProceduresTest {
         done
         cp old.key live.key; cp old.pem live.pem; cp old-ca.pem live-ca.pem
         """);
-    settings = tlsSettings("live", "live");
-    create(tested);
+    create(tested, tlsSettings("live", "live"));
     replace(members.firstKey());
     switchAndBack(Procedure.otherDiskBackend(tested));
 
@@ -125,8 +110,7 @@ final class ProcessProceduresTest {
         "s3 { store = bucket, bucket = orders, region = us-east-1, credentials = none, probe ="
             + " false, endpoint = \"%s\" }";
     try (S3Endpoint original = S3Endpoint.start(store)) {
-      settings = bucket.formatted(original.uri());
-      create(first);
+      create(first, bucket.formatted(original.uri()));
       if (usesDisks()) {
         switchTo("s3");
       }
@@ -135,20 +119,19 @@ final class ProcessProceduresTest {
     }
 
     try (S3Endpoint moved = S3Endpoint.start(store)) {
-      settings = bucket.formatted(moved.uri());
+      group.layout().set("s3.endpoint", moved.uri());
       restartInTurn();
       verify();
     }
   }
 
-  private void create(String first) throws IOException {
+  private void create(String first, String settings) throws IOException {
     backend = first;
-    site = Files.createTempDirectory(directory, "site");
-    while (members.size() < 3) {
-      members.put("n" + ++names, FreePorts.address());
-    }
-    startAll();
-    client = connect();
+    group = MultiProcessCluster.of(directory, first, 3, "s3 { store = folder, prefix = p0 }");
+    group.layout().set("s3.folder", directory.resolve("bucket")).configure(settings);
+    members = group.addresses();
+    useSite(newSite());
+    group.startAll().client();
   }
 
   private void shell(String script) {
@@ -164,16 +147,18 @@ final class ProcessProceduresTest {
     Path operator =
         Files.writeString(
             site.resolve("operator.conf"),
-            Files.readString(file()) + "\nquorate." + tlsSettings(certificate, authority));
+            Files.readString(group.layout().configFile())
+                + "\nquorate."
+                + tlsSettings(certificate, authority));
     Await.untilAsserted(() -> {
       CliResult result = CliResult.run("status", "--config", operator);
       assertThat(result.code()).as("%s", result).isEqualTo(expected);
     });
   }
 
-  private void restartInTurn() throws IOException {
+  private void restartInTurn() {
     for (String node : members.keySet()) {
-      stop(node);
+      group.stop(node);
       startAll();
     }
   }
@@ -182,7 +167,7 @@ final class ProcessProceduresTest {
     String first = members.firstKey();
     switch (procedure) {
       case RESTART -> {
-        stopAll();
+        group.stopAll();
         startAll();
       }
       // UpgradeTest repeats this with the jars of the latest release.
@@ -194,13 +179,12 @@ final class ProcessProceduresTest {
       case REMOVE_MEMBER -> remove(first);
       case REPLACE_MACHINE -> replace(first);
       case MOVE_MEMBER -> {
-        stop(first);
-        members.put(first, FreePorts.address());
-        start(first, "--join", members.get(first));
+        group.stop(first);
+        group.join(first);
         announce(first);
       }
       case MOVE_GROUP -> {
-        stopAll();
+        group.stopAll();
         startAtNewAddresses("--moved");
         members.keySet().forEach(this::announce);
       }
@@ -228,38 +212,35 @@ final class ProcessProceduresTest {
     }
   }
 
-  private void verify() throws IOException {
+  private void verify() {
     startAll();
-    awaitHealthy();
-    assertThat(KvTestUtils.increment(client.log())).isEqualTo(++count);
-    awaitHealthy();
-  }
-
-  private void awaitHealthy() {
-    Await.untilAsserted(() -> run("status"));
+    group.awaitStatus(status -> {});
+    assertThat(KvTestUtils.increment(group.client().log())).isEqualTo(++count);
+    group.awaitStatus(status -> {});
   }
 
   /** Runs a replica on a small file system in its own mount namespace, and fills that. */
   private void freeFullDisk(String node) throws IOException {
-    stop(node);
+    group.stop(node);
     Path saved = moveAside(node);
     Files.createDirectory(data(node));
     String mount =
         "mount -t tmpfs -o size=160m none \"$1\" && cp -r \"$0\"/. \"$1\" && shift && exec \"$@\"";
     TestProcess process =
-        track(
+        group.start(
             node,
-            QuorateJvm.serve(file(), node)
+            group
+                .serve(node)
                 .wrapper(
                     "unshare", "-rm", "sh", "-c", mount, saved.toString(), data(node).toString()));
     process.awaitLine(QuorateJvm.READY);
     Path filler = Path.of("/proc/" + process.pid() + "/root" + data(node), "filler");
     TestProcess.command("sh", "-c", "cat /dev/zero > \"$0\"; true", filler.toString()).run();
     Await.untilAsserted(() -> {
-      assertThat(KvTestUtils.increment(client.log())).isEqualTo(++count);
+      assertThat(KvTestUtils.increment(group.client().log())).isEqualTo(++count);
       // An S3 replica writes little else to its disk.
-      CliResult.run("admin", "snapshot", "--node", node, "--config", file());
-      assertThat(CliResult.run("status", "--config", file()).out()).contains("full");
+      group.run("admin", "snapshot", "--node", node);
+      assertThat(group.run("status").out()).contains("full");
     });
     Files.delete(filler);
     verify();
@@ -268,8 +249,7 @@ final class ProcessProceduresTest {
 
   private String join() {
     String node = "n" + ++names;
-    members.put(node, FreePorts.address());
-    start(node, "--join", members.get(node));
+    group.join(node);
     return node;
   }
 
@@ -278,7 +258,7 @@ final class ProcessProceduresTest {
     if (usesDisks()) {
       run("admin", "add", node + "=" + members.get(node), options);
     }
-    running.get(node).awaitLine(QuorateJvm.READY);
+    group.process(node).awaitLine(QuorateJvm.READY);
     return node;
   }
 
@@ -286,9 +266,9 @@ final class ProcessProceduresTest {
     members.remove(node);
     if (usesDisks()) {
       run("admin", "remove", node);
-      running.remove(node).awaitSuccess();
+      group.detach(node).awaitSuccess();
     } else {
-      stop(node);
+      group.stop(node);
     }
   }
 
@@ -301,7 +281,7 @@ final class ProcessProceduresTest {
     String node = join();
     run("admin", "replace", old, node + "=" + members.get(node));
     members.remove(old);
-    running.remove(old).awaitSuccess();
+    group.detach(old).awaitSuccess();
   }
 
   private void announce(String node) {
@@ -310,39 +290,38 @@ final class ProcessProceduresTest {
     }
   }
 
-  private void startAtNewAddresses(String declaration) throws IOException {
+  private void startAtNewAddresses(String declaration) {
     members.replaceAll((node, old) -> FreePorts.address());
     declareAndStart(declaration);
   }
 
-  private void declareAndStart(String declaration) throws IOException {
-    writeFile();
+  private void declareAndStart(String declaration) {
+    group.writeMembers();
     if (usesDisks()) {
       members.keySet().forEach(node -> run("recover", declaration, "--node", node));
     }
     startAll();
-    restartClient();
+    reconnect();
   }
 
-  private void moveAndBack() throws IOException {
+  private void moveAndBack() {
     Map<String, String> before = Map.copyOf(members);
-    stopAll();
+    group.stopAll();
     startAtNewAddresses("--moved");
-    stopAll();
+    group.stopAll();
     members.putAll(before);
     declareAndStart("--moved");
   }
 
   private void copyGroup() throws IOException {
     Path copy = takeCopies(/* withMembersFiles= */ true);
-    List<TestProcess> originals = List.copyOf(running.values());
+    List<TestProcess> originals = members.keySet().stream().map(group::detach).toList();
     long copied = count;
-    try (QuorateClient original = connect()) {
-      running.clear();
-      site = copy;
+    try (QuorateClient original = group.layout().connect()) {
+      useSite(copy);
       startAtNewAddresses("--copy");
       verify();
-      assertThat(groupId(client)).isNotEqualTo(groupId(original));
+      assertThat(groupId(group.client())).isNotEqualTo(groupId(original));
       members.keySet().forEach(this::announce);
       assertThat(KvTestUtils.increment(original.log())).isEqualTo(copied + 1);
       assertThat(MultiProcessCluster.reports(original).values())
@@ -358,20 +337,20 @@ final class ProcessProceduresTest {
 
   private void restoreCopies(boolean withMembersFiles) throws IOException {
     Path copy = takeCopies(withMembersFiles);
-    KvTestUtils.increment(client.log());
+    KvTestUtils.increment(group.client().log());
     if (!withMembersFiles) {
-      settings = "group-id = \"" + groupId(client) + '"';
+      group.layout().set("group-id", groupId(group.client()));
     }
-    stopAll();
-    site = copy;
+    group.stopAll();
+    useSite(copy);
     startAll();
-    settings = "";
-    restartClient();
+    group.layout().configure("group-id = null");
+    reconnect();
   }
 
   private Path takeCopies(boolean withMembersFiles) throws IOException {
-    stopAll();
-    Path copy = Files.createTempDirectory(directory, "site");
+    group.stopAll();
+    Path copy = newSite();
     for (String node : members.keySet()) {
       Path target = copy.resolve(site.relativize(data(node)));
       Directories.copy(data(node), target);
@@ -394,22 +373,21 @@ final class ProcessProceduresTest {
   private void recoverFromOldMajority(String intact, boolean keepCopies) throws IOException {
     Path original = site;
     Path copy = takeCopies(true);
-    KvTestUtils.increment(client.log());
+    KvTestUtils.increment(group.client().log());
     restartWithout(intact, copy);
     if (!keepCopies) {
       restartWithout(intact, original);
       count++;
     }
     recoverLostDisk(intact);
-    restartClient();
+    reconnect();
   }
 
-  private void restartWithout(String absent, Path directories) throws IOException {
-    stopAll();
-    site = directories;
-    writeFile();
-    members.keySet().stream().filter(node -> !node.equals(absent)).forEach(this::start);
-    running.values().forEach(process -> process.awaitLine(QuorateJvm.READY));
+  private void restartWithout(String absent, Path directories) {
+    group.stopAll();
+    useSite(directories);
+    group.writeMembers();
+    startTogether(othersThan(absent));
   }
 
   private void mountOriginalDisks() throws IOException {
@@ -426,15 +404,15 @@ final class ProcessProceduresTest {
   }
 
   private void startAndAwait(List<String> nodes, String output) {
-    nodes.forEach(this::start);
+    nodes.forEach(group::start);
     Await.untilAsserted(
-        () -> assertThat(nodes).allMatch(node -> running.get(node).output().contains(output)));
+        () -> assertThat(nodes).allMatch(node -> group.process(node).output().contains(output)));
   }
 
   private void force(String survivor) {
-    stopAll();
+    group.stopAll();
     run("recover", "--force-members", survivor, "--yes");
-    start(survivor).awaitLine(QuorateJvm.READY);
+    group.start(survivor).awaitLine(QuorateJvm.READY);
   }
 
   private void forceAndGrow(String survivor) {
@@ -445,131 +423,107 @@ final class ProcessProceduresTest {
   }
 
   private void readmit(String survivor) throws IOException {
-    List<String> others = members.keySet().stream().filter(node -> !node.equals(survivor)).toList();
+    List<String> others = othersThan(survivor);
     force(survivor);
     startAndAwait(others, "excluded");
-    stopAll();
-    for (String node : others) {
-      run("recover", "--readmit", "--node", node, "--yes");
-      start(node);
-    }
-    running.values().forEach(process -> process.awaitLine(QuorateJvm.READY));
+    group.stopAll();
+    others.forEach(node -> run("recover", "--readmit", "--node", node, "--yes"));
+    startTogether(others);
     recoverLostDisk(survivor);
-    restartClient();
+    reconnect();
   }
 
   private void restoreBackup() throws IOException {
     String backup = directory.resolve("backup").toString();
     run("admin", "backup", "--to", backup);
-    stopAll();
-    site = Files.createTempDirectory(directory, "site");
-    prefixes++;
-    writeFile();
+    group.stopAll();
+    useSite(newSite());
+    useNextPrefix();
     run("admin", "restore", backup);
     startAll();
   }
 
   private void rebuildLog() throws IOException {
-    stopAll();
+    group.stopAll();
     String root = new ObjectKeys("p" + prefixes, GroupId.of("orders")).root();
     Files.delete(directory.resolve("bucket/objects/" + root + ".object"));
-    run("admin", "rebuild", "--to-prefix", "p" + ++prefixes, "--yes");
-    site = Files.createTempDirectory(directory, "site");
+    run("admin", "rebuild", "--to-prefix", "p" + (prefixes + 1), "--yes");
+    useNextPrefix();
+    useSite(newSite());
   }
 
-  private void switchAndBack(String other) throws IOException {
+  private void switchAndBack(String other) {
     for (String target : List.of(other, backend)) {
       switchTo(target);
     }
   }
 
-  private void switchTo(String target) throws IOException {
-    prefixes++;
-    writeFile();
+  private void switchTo(String target) {
+    useNextPrefix();
     run("admin", "switch-backend", "--to", target, "--yes");
     backend = target;
+    group.layout().set("backend", target);
     verify();
   }
 
-  private void destroy(String absent) throws IOException {
-    running.remove(absent).kill();
-    assertThat(attempt("admin", "destroy", "--yes").err()).contains(absent + " did not confirm");
-    running
-        .values()
-        .forEach(process -> assertThat(process.awaitSuccess()).contains("has deleted its files"));
-    running.clear();
-    assertThat(attempt("admin", "destroy", "--node", absent, "--yes").out())
+  private void destroy(String absent) {
+    group.detach(absent).close();
+    assertThat(group.run("admin", "destroy", "--yes").err()).contains(absent + " did not confirm");
+    othersThan(absent)
+        .forEach(node ->
+            assertThat(group.detach(node).awaitSuccess()).contains("has deleted its files"));
+    assertThat(group.run("admin", "destroy", "--node", absent, "--yes").out())
         .contains("are deleted");
     count = 0;
     startAll();
-    restartClient();
+    reconnect();
   }
 
   private Path moveAside(String node) throws IOException {
-    if (running.containsKey(node)) {
-      running.remove(node).kill();
+    if (group.isRunning(node)) {
+      group.detach(node).close();
     }
     return Files.move(data(node), Files.createTempDirectory(directory, "aside").resolve(node));
   }
 
-  private void startAll() throws IOException {
-    writeFile();
-    members.keySet().stream().filter(node -> !running.containsKey(node)).forEach(this::start);
-    running.values().forEach(process -> process.awaitLine(QuorateJvm.READY));
+  private void startAll() {
+    assertThat(group.processes())
+        .as("replicas that were not stopped")
+        .allMatch(TestProcess::isAlive, "run");
+    group.writeMembers();
+    group.startAll();
+    members.keySet().forEach(node -> group.process(node).awaitLine(QuorateJvm.READY));
   }
 
-  private TestProcess start(String node, String... options) {
-    return track(node, QuorateJvm.serve(file(), node, options));
+  private void startTogether(List<String> nodes) {
+    nodes.stream().map(group::start).toList().forEach(each -> each.awaitLine(QuorateJvm.READY));
   }
 
-  private TestProcess track(String node, TestProcess.Builder builder) {
-    started.add(builder.start());
-    running.put(node, started.getLast());
-    return started.getLast();
+  private List<String> othersThan(String node) {
+    return members.keySet().stream().filter(other -> !other.equals(node)).toList();
   }
 
-  private void stopAll() {
-    List.copyOf(running.keySet()).forEach(this::stop);
+  private void reconnect() {
+    group.closeClient();
+    group.client();
   }
 
-  private void stop(String node) {
-    running.remove(node).terminate().awaitSuccess();
+  private Path newSite() throws IOException {
+    return Files.createTempDirectory(directory, "site");
   }
 
-  private void restartClient() {
-    client.close();
-    client = connect();
+  private void useSite(Path dataDirectories) {
+    site = dataDirectories;
+    group.layout().set("data-dir", site);
   }
 
-  private QuorateClient connect() {
-    return QuorateClient.connect(
-        GroupConfig.load(file(), Map.of()), ClientSettings.DEFAULT.withTimeout(Await.TIMEOUT));
+  private void useNextPrefix() {
+    group.layout().set("s3.prefix", "p" + ++prefixes);
+    group.writeMembers();
   }
 
   private void run(Object... arguments) {
-    attempt(arguments).assertSucceeds();
-  }
-
-  private CliResult attempt(Object... arguments) {
-    return CliResult.run(arguments, "--config", file());
-  }
-
-  private void writeFile() throws IOException {
-    StringBuilder text = new StringBuilder("quorate {\n");
-    members.forEach(
-        (node, address) -> text.append("members.%s = \"%s\"\n".formatted(node, address)));
-    text.append("group = orders, backend = %s, data-dir = \"%s\"\n".formatted(backend, site));
-    text.append(
-        "s3 { store = folder, folder = \"%s\", prefix = p%d }}"
-            .formatted(directory.resolve("bucket"), prefixes));
-    text.append("\nquorate { ").append(settings).append(" }");
-    // A process may be reading the file.
-    Files.move(
-        Files.writeString(site.resolve("draft"), text), file(), StandardCopyOption.ATOMIC_MOVE);
-  }
-
-  private Path file() {
-    return site.resolve("quorate.conf");
+    group.run(arguments).assertSucceeds();
   }
 
   private Path data(String node) {

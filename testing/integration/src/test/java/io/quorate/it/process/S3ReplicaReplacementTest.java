@@ -7,13 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
-import io.quorate.sim.contract.FreePorts;
 import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,7 +25,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Timeout(300)
 @ResourceLock(MultiProcessCluster.CPU)
 class S3ReplicaReplacementTest {
-  private final Map<String, String> addresses = new TreeMap<>();
   @TempDir private Path tempDir;
 
   @Test
@@ -40,38 +36,35 @@ class S3ReplicaReplacementTest {
       group
           .layout()
           .configure("s3 { max-puts-per-second = 0, probe = false, member-timeout = 20s }");
-      group.withLauncher(node -> group.serve(node, "--join", address(node)));
+
       replaceAll(group);
-      assertMembers("n4", "n5", "n6");
+      assertMembers(group.addresses().get("n6"), "n4", "n5", "n6");
     }
   }
 
-  private String address(String node) {
-    return addresses.computeIfAbsent(node, _ -> FreePorts.address());
-  }
-
   private void replaceAll(MultiProcessCluster group) {
-    group.start("n1").awaitLine(QuorateJvm.READY);
+    group.join("n1").awaitLine(QuorateJvm.READY);
     try (QuorateClient client =
         QuorateClient.connect(
-            List.of(Endpoint.parse(address("n1"))), MultiProcessCluster.LONG_TIMEOUT)) {
+            List.of(Endpoint.parse(group.addresses().get("n1"))),
+            MultiProcessCluster.LONG_TIMEOUT)) {
       IncrementLoad increments = new IncrementLoad(client, "d");
-      assertThat(List.of(group.start("n2"), group.start("n3")))
+      assertThat(List.of(group.join("n2"), group.join("n3")))
           .allMatch(process -> process.awaitLine(QuorateJvm.READY).contains("leader n1,"));
       for (int gone = 1; gone <= 3; gone++) {
-        String ready = group.start("n" + (gone + 3)).awaitLine(QuorateJvm.READY);
+        String ready = group.join("n" + (gone + 3)).awaitLine(QuorateJvm.READY);
         assertThat(ready).as("the new replica starts as a follower").contains(": follower in");
         increments.awaitMore(50);
-        group.process("n" + gone).terminate().awaitSuccess();
+        group.stop("n" + gone);
         increments.awaitMore(50);
       }
       increments.stopAndVerify();
     }
   }
 
-  private void assertMembers(String... names) {
+  private static void assertMembers(String address, String... names) {
     Await.untilAsserted(() ->
-        assertThat(CliResult.run("admin", "members", "--connect", address("n6")).out().lines())
+        assertThat(CliResult.run("admin", "members", "--connect", address).out().lines())
             .map(line -> line.replaceFirst(" .*", ""))
             .filteredOn(name -> name.matches("n\\d"))
             .containsExactly(names));

@@ -54,11 +54,7 @@ final class UnfinishedSwitchTest {
     Path source = directory.resolve(backend.equals("s3") ? "source" : "bucket");
     group =
         new LocalCluster(directory, backend, 3).set("s3.store", "folder").set("s3.folder", source);
-    group
-        .withStarter(
-            config -> QuorateNode.builder(config, new Counter(config.node().value())).start())
-        .startAll();
-    assertThat(increment()).isEqualTo(1);
+    startAndIncrement();
     if (backend.equals("s3")) {
       group.awaitRegistration();
     }
@@ -97,11 +93,7 @@ final class UnfinishedSwitchTest {
   void movedGroupCompletesTheSwitchOnlyIfItsFileNamesTheBucket(boolean uploaded)
       throws IOException {
     group = new LocalCluster(directory, "raft", 3);
-    group
-        .withStarter(
-            config -> QuorateNode.builder(config, new Counter(config.node().value())).start())
-        .startAll();
-    assertThat(increment()).isEqualTo(1);
+    startAndIncrement();
     List<String> names = group.names();
     String withoutBucket = Files.readString(group.configFile());
     failing.addAll(names);
@@ -124,6 +116,12 @@ final class UnfinishedSwitchTest {
     group.configure(error.substring(error.indexOf("s3 {"), error.lastIndexOf('}') + 1)).startAll();
 
     assertThat(increment()).isEqualTo(2);
+  }
+
+  private void startAndIncrement() {
+    group.withStarter(config -> QuorateNode.start(config, new Counter(config.node().value())));
+    group.startAll();
+    assertThat(increment()).isEqualTo(1);
   }
 
   private void startSwitch() {

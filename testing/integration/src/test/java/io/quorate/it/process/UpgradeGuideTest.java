@@ -11,16 +11,14 @@ import io.quorate.api.typed.TypedLog;
 import io.quorate.api.typed.TypedReceipt;
 import io.quorate.api.typed.TypedSession;
 import io.quorate.core.port.ReplicaReport;
+import io.quorate.it.docs.DocumentationFiles;
 import io.quorate.it.process.AccountsV2.Balance;
 import io.quorate.it.process.AccountsV2.Close;
 import io.quorate.it.process.AccountsV2.Pay;
 import io.quorate.node.QuorateClient;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.local.LocalCluster;
-import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
-import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +41,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  */
 @ResourceLock(MultiProcessCluster.CPU)
 class UpgradeGuideTest {
-  private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
   private static final long CENTS = 100;
 
   @AutoClose private MultiProcessCluster group;
@@ -53,12 +50,11 @@ class UpgradeGuideTest {
   @Test
   void theGuideQuotesTheTestedCode() throws IOException {
     String source =
-        Files.readString(
-            ROOT.resolve(
-                "testing/integration/src/test/java/io/quorate/it/process/AccountsV2.java"));
+        DocumentationFiles.read(
+            "testing/integration/src/test/java/io/quorate/it/process/AccountsV2.java");
     List<String> snippets =
         Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
-            .matcher(Files.readString(ROOT.resolve("docs/using/changing-your-state-machine.md")))
+            .matcher(DocumentationFiles.read("docs/using/changing-your-state-machine.md"))
             .results()
             .map(snippet -> snippet.group(1))
             .toList();
@@ -74,7 +70,7 @@ class UpgradeGuideTest {
   void paymentsSucceedDuringRollbackAndUpgrade() throws IOException {
     group = new MultiProcessCluster(new LocalCluster(tempDir, "raft", 3));
     QuorateClient client =
-        group.withLauncher(node -> serve(node, AccountsV1.class)).startAll().client();
+        group.withLauncher(node -> group.serve(node, AccountsV1.class)).startAll().client();
 
     try (Payments payments = new Payments(accounts(client).openSession().join())) {
       TypedSession<AccountsV2.Command, Balance> session = accounts(client).openSession().join();
@@ -141,8 +137,8 @@ class UpgradeGuideTest {
 
   /** Restarts a replica with a different state machine class, and waits until it has caught up. */
   private void deploy(Payments payments, String node, Class<?> machine) {
-    group.process(node).terminate().awaitSuccess();
-    group.start(node, serve(node, machine)).awaitLine(QuorateJvm.READY);
+    group.stop(node);
+    group.start(node, group.serve(node, machine)).awaitLine(QuorateJvm.READY);
     long index = payments.awaitMore();
     Await.until(
         () -> {
@@ -150,12 +146,6 @@ class UpgradeGuideTest {
           return report != null && report.healthy() && report.appliedIndex() >= index;
         },
         group::output);
-  }
-
-  private TestProcess.Builder serve(String node, Class<?> machine) {
-    URI classes =
-        URI.create(machine.getProtectionDomain().getCodeSource().getLocation().toString());
-    return group.serve(node, "--machine", machine.getName(), "--jars", Path.of(classes).toString());
   }
 
   private List<Long> activeVersions() {
