@@ -220,6 +220,7 @@ class UsageErrorsTest {
         .assertFails(2)
         .contains(tempDir.resolve("data").toString())
         .hasLineCount(1);
+    assertThat(tempDir.resolve("data")).hasContent("in the way");
   }
 
   @ParameterizedTest

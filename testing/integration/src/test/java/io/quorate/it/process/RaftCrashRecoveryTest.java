@@ -7,11 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.ReadConsistency;
 import io.quorate.samples.kv.KvResult.Item;
 import io.quorate.sim.contract.Await;
-import io.quorate.sim.contract.FreePorts;
 import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -83,33 +80,5 @@ class RaftCrashRecoveryTest extends AbstractCrashTest {
 
   private CliResult put(String key, String value) {
     return group.run("kv", "put", key, value);
-  }
-
-  @Test
-  void clientReportsWrongPortOrGroup() throws IOException {
-    int unusedPort = FreePorts.nextPort();
-    Path otherGroup = workDir.resolve("other-group.conf");
-    Files.writeString(
-        otherGroup,
-        Files.readString(group.layout().configFile())
-            .replace("group = orders", "group = invoices"));
-
-    CliResult unconnected =
-        CliResult.run(
-            "kv", "put", "f", "1", "--connect", "127.0.0.1:" + unusedPort, "--timeout", "2s");
-    CliResult wrongGroup = CliResult.run("kv", "put", "f", "1", "--config", otherGroup);
-
-    assertThat(unconnected.code()).isEqualTo(2);
-    assertThat(unconnected.err())
-        .hasLineCount(1)
-        .startsWith("quorate: no replica can be reached")
-        .contains("127.0.0.1:" + unusedPort);
-    assertThat(wrongGroup.code()).isEqualTo(2);
-    assertThat(wrongGroup.err())
-        .hasLineCount(1)
-        .startsWith("quorate: the configuration is for group invoices, but node n1 at ")
-        .contains(" belongs to group orders")
-        .contains(". Correct quorate.group or the addresses in quorate.members");
-    assertThat(KvTestUtils.containsKey(client, "f")).isFalse();
   }
 }

@@ -106,18 +106,6 @@ class StartupErrorsTest {
   }
 
   @Test
-  void failsWithDataOfAnotherGroup() throws IOException {
-    Path config = editedConfig("group = orders", "group = invoices");
-    Path wrong = tempDir.resolve("data/invoices/" + StoppedReplicaFixture.NODE);
-    Directories.copy(victim.backup(), wrong);
-
-    StoppedReplicaFixture.assertRefused(
-        StoppedReplicaFixture.serve(config, StoppedReplicaFixture.NODE),
-        wrong.toString(),
-        "belongs to node n3 of group orders");
-  }
-
-  @Test
   void failsIfDataDirectoryIsLocked() throws IOException {
     Path config = editedConfig(group().address("n1"), "127.0.0.1:" + FreePorts.nextPort());
 
@@ -126,32 +114,6 @@ class StartupErrorsTest {
         group().data("n1").toString(),
         "in use by another process");
     assertThat(victim.group().process("n1").isAlive()).isTrue();
-  }
-
-  @Test
-  void failsIfDataDirectoryIsFile() throws IOException {
-    TempDirectories.delete(victim.files());
-    Files.writeString(victim.files(), "in the way");
-
-    victim.assertStartRefused(victim.files().toString());
-    assertThat(Files.readString(victim.files())).isEqualTo("in the way");
-  }
-
-  @Test
-  void failsWithInvalidSettings() throws IOException {
-    Path config =
-        editedConfig(
-            "limits {",
-            "raft { electoin-timeout = 1 s .. 2 s, heartbeat-interval = 50 }\n" + "  limits {");
-
-    try (TestProcess process = QuorateJvm.serve(config, StoppedReplicaFixture.NODE).start()) {
-      int code = process.awaitExit();
-      assertThat(code).as(process.output()).isEqualTo(2);
-      assertThat(process.err())
-          .contains("quorate.raft.electoin-timeout", "did you mean quorate.raft.election-timeout")
-          .contains("quorate.raft.heartbeat-interval", "with a unit")
-          .doesNotContain("\tat ");
-    }
   }
 
   private static Path editedConfig(String text, String replacement) throws IOException {

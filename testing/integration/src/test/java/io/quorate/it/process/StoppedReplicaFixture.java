@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.ReadConsistency;
 import io.quorate.bench.TempDirectories;
-import io.quorate.node.QuorateClient;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvResult.Item;
 import java.io.IOException;
@@ -47,7 +46,7 @@ final class StoppedReplicaFixture implements AutoCloseable {
   }
 
   /** Returns the directory with an intact copy of the replica's files. */
-  Path backup() {
+  private Path backup() {
     return group.layout().configFile().resolveSibling("backup");
   }
 
@@ -110,10 +109,7 @@ final class StoppedReplicaFixture implements AutoCloseable {
   void assertRecovers() throws IOException {
     group.startAll();
     group.awaitCaughtUp();
-    try (QuorateClient directClient = group.connectOnly(NODE)) {
-      assertThat(KvTestUtils.scanAll(directClient, "", ReadConsistency.local(0)))
-          .isEqualTo(written);
-    }
+    assertThat(group.localItems(NODE, "")).isEqualTo(written);
     assertNothingLost();
     kill();
     TempDirectories.delete(backup());
