@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.api.NodeId;
+import io.quorate.it.docs.DocumentationFiles;
 import io.quorate.node.QuorateConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
  * default.
  */
 class ConfigurationDocsTest {
-  private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
 
   /** Matches a table row, and captures its keys and default. */
   private static final Pattern ROW =
@@ -66,7 +66,7 @@ class ConfigurationDocsTest {
    */
   private static SortedMap<String, String> documentedDefaults() throws IOException {
     SortedMap<String, String> documented = new TreeMap<>();
-    String page = Files.readString(ROOT.resolve("docs/operating/configuration.md"));
+    String page = DocumentationFiles.read("docs/operating/configuration.md");
     for (MatchResult row : ROW.matcher(page).results().toList()) {
       Matcher value = VALUE.matcher(row.group(2));
       for (String key : row.group(1).split("`, `")) {

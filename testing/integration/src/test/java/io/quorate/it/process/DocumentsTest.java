@@ -167,12 +167,9 @@ class DocumentsTest {
   @Test
   @Tag("full")
   void effectsExampleRuns(@TempDir Path directory) throws IOException {
-    Matcher program =
-        Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
-            .matcher(Files.readString(ROOT.resolve("docs/using/timers-and-effects.md")));
-    assertThat(program.find()).isTrue();
+    String program = DocumentationFiles.codeBlock("docs/using/timers-and-effects.md", "7301");
     Path source = directory.resolve("Shop.java");
-    Files.writeString(source, program.group(1).replace("7301", "" + FreePorts.nextPort()));
+    Files.writeString(source, program.replace("7301", "" + FreePorts.nextPort()));
     assertThat(
             TestProcess.java(ChildClassPath.classPath(), source.toString())
                 .directory(directory)

@@ -5,6 +5,7 @@ package io.quorate.it.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.protocol.StopReason;
+import io.quorate.it.docs.DocumentationFiles;
 import io.quorate.sim.mutant.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,12 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Checks that every message in {@code docs/operating/errors.md} exists in the source code. */
 class ErrorDocumentationTest {
-  private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
   private static final Pattern MESSAGES = Pattern.compile("(?m)^\\| (`.*?) \\| ");
   private static final Pattern MESSAGE = Pattern.compile("`([^`]+)`");
   private static final String PLACEHOLDER = "<[^>]*>|…";
@@ -28,7 +27,7 @@ class ErrorDocumentationTest {
   @Test
   void everyMessageIsInTheCode() throws IOException {
     String literals = literals();
-    String page = Files.readString(ROOT.resolve("docs/operating/errors.md"));
+    String page = DocumentationFiles.read("docs/operating/errors.md");
     List<String> unknown = new ArrayList<>();
     int messages = 0;
     for (MatchResult cell : MESSAGES.matcher(page).results().toList()) {
@@ -67,7 +66,7 @@ class ErrorDocumentationTest {
     for (StopReason reason : StopReason.values()) {
       literals.append(reason.label()).append('\n');
     }
-    for (Path file : sources()) {
+    for (Path file : SourceTree.javaFiles("src/main/java")) {
       String joined = Files.readString(file).replaceAll("\"\\s*\\+\\s*\"", "");
       LITERAL
           .matcher(joined)
@@ -75,18 +74,5 @@ class ErrorDocumentationTest {
           .forEach(each -> literals.append(each.group(1).replace("\\\"", "\"")).append('\n'));
     }
     return literals.toString();
-  }
-
-  private static List<Path> sources() throws IOException {
-    List<Path> sources = new ArrayList<>();
-    for (Path module : SourceTree.modules()) {
-      Path code = module.resolve("src/main/java");
-      if (Files.isDirectory(code)) {
-        try (Stream<Path> files = Files.walk(code)) {
-          files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
-        }
-      }
-    }
-    return sources;
   }
 }

@@ -4,13 +4,11 @@ package io.quorate.it.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.it.docs.DocumentationFiles;
 import io.quorate.sim.Backends;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -27,8 +25,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("full")
 class FaultToleranceTableTest {
-  private static final Path PAGE =
-      Path.of(System.getProperty("quorate.root")).resolve("docs/learning/protocol-differences.md");
 
   private static final Pattern HEAD = Pattern.compile("(?m)^\\| replicas \\| (.+) \\|$");
   private static final Pattern ROW = Pattern.compile("(?m)^\\| (\\d+) \\| ([\\d |]+) \\|$");
@@ -39,8 +35,8 @@ class FaultToleranceTableTest {
   /** The number of live replicas that a backend needs for a given group size. */
   record QuorumRequirement(String backend, int replicas, int needed) {}
 
-  static Stream<QuorumRequirement> cells() throws IOException {
-    String page = Files.readString(PAGE);
+  static Stream<QuorumRequirement> cells() {
+    String page = DocumentationFiles.read("docs/learning/protocol-differences.md");
     MatchResult head = HEAD.matcher(page).results().findFirst().orElseThrow();
     List<String> backends = List.of(head.group(1).toLowerCase(Locale.ROOT).split(" \\| "));
     List<QuorumRequirement> cells =

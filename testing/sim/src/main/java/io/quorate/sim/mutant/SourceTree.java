@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -48,6 +49,21 @@ public final class SourceTree {
     }
   }
 
+  /** Returns the Java files that the modules have in a directory such as {@code src/main/java}. */
+  public static List<Path> javaFiles(String directory) {
+    List<Path> found = new ArrayList<>();
+    for (Path module : modules()) {
+      if (Files.isDirectory(module.resolve(directory))) {
+        try (Stream<Path> files = Files.walk(module.resolve(directory))) {
+          files.filter(file -> file.toString().endsWith(".java")).forEach(found::add);
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+      }
+    }
+    return found;
+  }
+
   /** Returns the first module that contains the given file. The path is relative to the module. */
   public static Path moduleWith(String file) {
     return modules().stream()
@@ -74,27 +90,9 @@ public final class SourceTree {
 
   private static final class Index {
     static final List<String> CLASSES =
-        modules().stream()
-            .map(module -> module.resolve("src/main/java"))
-            .filter(Files::isDirectory)
-            .flatMap(Index::classesIn)
+        javaFiles("src/main/java").stream()
+            .map(file -> file.toString().replace(File.separatorChar, '.'))
+            .map(name -> name.replaceFirst(".*\\.src\\.main\\.java\\.(.*)\\.java", "$1"))
             .toList();
-
-    private static Stream<String> classesIn(Path sources) {
-      try (Stream<Path> files =
-          Files.find(sources, Integer.MAX_VALUE, (_, file) -> file.isRegularFile())) {
-        return files
-            .map(file ->
-                sources
-                    .relativize(file)
-                    .toString()
-                    .replace(".java", "")
-                    .replace(File.separatorChar, '.'))
-            .toList()
-            .stream();
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    }
   }
 }
