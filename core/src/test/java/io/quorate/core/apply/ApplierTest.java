@@ -9,8 +9,6 @@ import io.quorate.api.GroupId;
 import io.quorate.api.SessionOptions.Order;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.QueryContext;
-import io.quorate.api.statemachine.SnapshotSource;
-import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.check.InvariantViolation;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.CommandKind;
@@ -19,12 +17,12 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.StopReason;
+import io.quorate.core.runtime.apply.ScriptedStateMachine;
 import io.quorate.core.session.ExpireSessionsCommand;
 import io.quorate.core.session.KeepAliveCommand;
 import io.quorate.core.session.Nonce;
 import io.quorate.core.session.OpenSessionCommand;
 import io.quorate.core.session.SessionLimits;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +68,7 @@ class ApplierTest {
   void theStateMachineMayReuseTheArrayOfItsResults() {
     byte[] buffer = new byte[1];
     var reusing =
-        new StateMachine() {
+        new ScriptedStateMachine() {
           @Override
           public byte[] apply(byte[] command, ApplyContext context) {
             return query(command);
@@ -81,14 +79,6 @@ class ApplierTest {
             buffer[0] = query[0];
             return buffer;
           }
-
-          @Override
-          public SnapshotSource capture() {
-            return out -> {};
-          }
-
-          @Override
-          public void restore(InputStream in, int version) {}
         };
     Applier own = new Applier(GROUP, reusing, LIMITS);
     long session = log.nextIndex();

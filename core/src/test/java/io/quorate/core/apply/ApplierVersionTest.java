@@ -8,19 +8,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.statemachine.ApplyContext;
-import io.quorate.api.statemachine.SnapshotSource;
-import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
+import io.quorate.core.runtime.apply.ScriptedStateMachine;
 import io.quorate.core.session.ExpireSessionsCommand;
 import io.quorate.core.session.GroupMetadata;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.snapshot.SnapshotMismatchException;
 import io.quorate.core.verify.ResultHashCheckpoint;
 import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +36,7 @@ final class ApplierVersionTest {
   private final RecordingReplyHandler replies = new RecordingReplyHandler();
   private final List<String> upgrades = new ArrayList<>();
 
-  private final class Machine implements StateMachine {
+  private final class Machine extends ScriptedStateMachine {
     private final int version;
 
     Machine(int version) {
@@ -79,14 +77,6 @@ final class ApplierVersionTest {
         default -> ("v" + context.version()).getBytes(UTF_8);
       };
     }
-
-    @Override
-    public SnapshotSource capture() {
-      return out -> {};
-    }
-
-    @Override
-    public void restore(InputStream in, int format) {}
   }
 
   private Applier applier(int version, CommandId... skipped) {

@@ -17,13 +17,13 @@ import io.quorate.core.outbox.Origin;
 import io.quorate.core.outbox.Outbox;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Map;
+import java.util.List;
 import java.util.Random;
-import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -63,46 +63,6 @@ final class DeterminismAuditTest {
     }
   }
 
-  private static final class ClockReadingMachine extends Machine {
-    @Override
-    public byte[] apply(byte[] command, ApplyContext context) {
-      value = System.nanoTime();
-      return new byte[0];
-    }
-  }
-
-  private static final class RandomResultMachine extends Machine {
-    @Override
-    public byte[] apply(byte[] command, ApplyContext context) {
-      return bytes(new Random().nextLong());
-    }
-  }
-
-  /** A key that uses the identity hash code. */
-  private static final class IdentityKey {
-    private final int number;
-
-    IdentityKey(int number) {
-      this.number = number;
-    }
-  }
-
-  /** Iterates over objects in identity hash order. */
-  private static final class IdentityOrderMachine extends Machine {
-    @Override
-    public byte[] apply(byte[] command, ApplyContext context) {
-      Set<IdentityKey> order = new HashSet<>();
-      for (int i = 0; i < 20; i++) {
-        order.add(new IdentityKey(i));
-      }
-      long mixed = 0;
-      for (IdentityKey one : order) {
-        mixed = mixed * 31 + one.number;
-      }
-      return bytes(mixed);
-    }
-  }
-
   private enum Colour {
     RED,
     GREEN,
@@ -112,19 +72,11 @@ final class DeterminismAuditTest {
     GREY
   }
 
-  /** Iterates over a hash map with enum keys, whose order differs between JVMs. */
+  /** The audit reloads this class to change the order, so it needs a no-argument constructor. */
   private static final class EnumOrderMachine extends Machine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
-      Map<Colour, Integer> order = new HashMap<>();
-      for (Colour colour : Colour.values()) {
-        order.put(colour, colour.ordinal());
-      }
-      long mixed = 0;
-      for (int one : order.values()) {
-        mixed = mixed * 31 + one;
-      }
-      return bytes(mixed);
+      return bytes(hashOrder(List.of(Colour.values())));
     }
   }
 
@@ -144,16 +96,6 @@ final class DeterminismAuditTest {
     }
   }
 
-  /** Keeps a counter that is missing from its snapshots. */
-  private static final class IncompleteSnapshotMachine extends Machine {
-    private long hidden;
-
-    @Override
-    public byte[] apply(byte[] command, ApplyContext context) {
-      return bytes(++hidden);
-    }
-  }
-
   /** Uses only the deterministic inputs that the context provides. */
   private static final class DeterministicMachine extends Machine {
     @Override
@@ -167,42 +109,48 @@ final class DeterminismAuditTest {
     }
   }
 
-  /** Has deterministic state and results, but schedules a timer with a random payload. */
-  private static final class RandomTimerMachine extends Machine {
+  private interface Step {
+    long apply(Scripted machine, ApplyContext context);
+  }
+
+  /** Returns the result of a step for each command. */
+  private static final class Scripted extends Machine {
+    private final Step step;
+    long missingFromSnapshots;
+
+    Scripted(Step step) {
+      this.step = step;
+    }
+
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
-      context.schedule("t", context.time(), bytes(System.identityHashCode(new Object())));
-      return bytes(1);
+      return bytes(step.apply(this, context));
     }
   }
 
-  /** Schedules a timer whose name is too long. */
-  private static final class InvalidTimerMachine extends Machine {
-    @Override
-    public byte[] apply(byte[] command, ApplyContext context) {
-      context.schedule("n".repeat(257), context.time(), command);
-      return bytes(1);
-    }
+  private static Supplier<StateMachine> scripted(Step step) {
+    return () -> new Scripted(step);
   }
 
-  /** Replaces a timer, emits an effect and publishes an event for each command. */
-  private static final class SideEffectMachine extends Machine {
-    @Override
-    public byte[] apply(byte[] command, ApplyContext context) {
-      boolean there = context.cancel("t");
-      context.schedule("t", context.time(), command);
-      context.emit(Effect.of("mail", command));
-      context.publish(command);
-      return bytes(there ? 1 : 0);
-    }
+  private static long storeTheTime(Scripted machine, ApplyContext context) {
+    machine.value = System.nanoTime();
+    return 0;
+  }
+
+  private static Step scheduling(String name, LongSupplier payload) {
+    return (machine, context) -> {
+      context.schedule(name, context.time(), Machine.bytes(payload.getAsLong()));
+      return 1;
+    };
+  }
+
+  /** Returns a number that depends on the order in which a hash set iterates over the keys. */
+  private static long hashOrder(List<?> keys) {
+    return new HashSet<>(keys).stream().map(keys::indexOf).toList().hashCode();
   }
 
   private static DefaultApplyContext context(long index) {
-    return context(index, new Outbox());
-  }
-
-  private static DefaultApplyContext context(long index, Outbox outbox) {
-    return context(index, outbox, new EventRingBuffer(EventRetentionConfig.DEFAULT));
+    return context(index, new Outbox(), new EventRingBuffer(EventRetentionConfig.DEFAULT));
   }
 
   private static DefaultApplyContext context(long index, Outbox outbox, EventRingBuffer events) {
@@ -225,15 +173,29 @@ final class DeterminismAuditTest {
   }
 
   @Test
-  void detectsNondeterministicTimer() {
-    assertDetected(RandomTimerMachine::new, "request");
+  void detectsEachKindOfDifference() {
+    assertDetected(scripted(DeterminismAuditTest::storeTheTime), "state");
+    assertDetected(scripted((_, _) -> new Random().nextLong()), "result");
+    assertDetected(
+        scripted((_, _) -> hashOrder(Stream.generate(Object::new).limit(20).toList())), "result");
+    assertDetected(scripted((machine, _) -> ++machine.missingFromSnapshots), "result");
+    assertDetected(scripted(scheduling("t", () -> new Object().hashCode())), "request");
+    assertDetected(LocalDigestMachine::new, "digest");
   }
 
   @Test
   void forwardsContextCallsOnlyOnce() {
     Outbox outbox = new Outbox();
     EventRingBuffer events = new EventRingBuffer(EventRetentionConfig.DEFAULT);
-    StateMachine audit = DeterminismAudit.of(SideEffectMachine::new);
+    StateMachine audit =
+        DeterminismAudit.of(
+            scripted((machine, context) -> {
+              boolean there = context.cancel("t");
+              context.schedule("t", context.time(), new byte[1]);
+              context.emit(Effect.of("mail", new byte[1]));
+              context.publish(new byte[1]);
+              return there ? 1 : 0;
+            }));
     for (int i = 0; i < 2; i++) {
       DefaultApplyContext context = context(i + 1, outbox, events);
       assertThat(audit.apply(new byte[1], context)).isEqualTo(Machine.bytes(i));
@@ -245,7 +207,7 @@ final class DeterminismAuditTest {
 
   @Test
   void rejectedContextCallFailsInEveryRun() {
-    StateMachine audit = DeterminismAudit.of(InvalidTimerMachine::new);
+    StateMachine audit = DeterminismAudit.of(scripted(scheduling("n".repeat(257), () -> 0)));
     assertThatThrownBy(() -> audit.apply(new byte[1], context(1)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("at most 256 characters, not 257");
@@ -255,34 +217,16 @@ final class DeterminismAuditTest {
   void toleratesMissingExceptionMessage() {
     StateMachine audit =
         DeterminismAudit.inPlace(
-            new Machine() {
-              private int calls;
-
-              @Override
-              public byte[] apply(byte[] command, ApplyContext context) {
-                throw new ArithmeticException(calls++ == 0 ? "/ by zero" : null);
-              }
-            });
+            new Scripted((machine, context) -> {
+              throw new ArithmeticException(
+                  machine.missingFromSnapshots++ == 0 ? "/ by zero" : null);
+            }));
 
     assertThatThrownBy(() -> audit.apply(new byte[1], context(1)))
         .isInstanceOf(ArithmeticException.class);
   }
 
-  @Test
-  void detectsClockDependentState() {
-    assertDetected(ClockReadingMachine::new, "state");
-  }
-
-  @Test
-  void detectsRandomResult() {
-    assertDetected(RandomResultMachine::new, "result");
-  }
-
-  @Test
-  void detectsIdentityHashOrder() {
-    assertDetected(IdentityOrderMachine::new, "result");
-  }
-
+  /** The order of enum keys differs between JVMs. */
   @Test
   void detectsEnumHashOrder() {
     StateMachine audit = DeterminismAudit.of(EnumOrderMachine::new);
@@ -294,11 +238,6 @@ final class DeterminismAuditTest {
             })
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("a different result");
-  }
-
-  @Test
-  void detectsDigestNotRestoredFromSnapshot() {
-    assertDetected(LocalDigestMachine::new, "digest");
   }
 
   @Test // The audit must forward digest(), or audited replicas would stop comparing their states.
@@ -322,13 +261,8 @@ final class DeterminismAuditTest {
   }
 
   @Test
-  void detectsStateMissingFromSnapshot() {
-    assertDetected(IncompleteSnapshotMachine::new, "result");
-  }
-
-  @Test
   void inPlaceAuditDetectsClockUse() {
-    StateMachine audit = DeterminismAudit.inPlace(new ClockReadingMachine());
+    StateMachine audit = DeterminismAudit.inPlace(new Scripted(DeterminismAuditTest::storeTheTime));
     assertThatThrownBy(() -> audit.apply(new byte[1], context(1)))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("a different state");

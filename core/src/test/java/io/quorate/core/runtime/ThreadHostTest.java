@@ -46,6 +46,10 @@ class ThreadHostTest {
         new ThreadHost.Pools(pool, pool, pool, pool, pool));
   }
 
+  private static Handle start(ThreadHost host, Actor actor) {
+    return host.host("test", actor, failure -> {});
+  }
+
   private static Handle start(ThreadHost host, String name, Runnable turn) {
     return host.host(
         name,
@@ -205,8 +209,8 @@ class ThreadHostTest {
     AtomicInteger taken = new AtomicInteger();
     SynchronousQueue<Integer> answers = new SynchronousQueue<>();
     Handle handle =
-        host.host(
-            "test",
+        start(
+            host,
             now -> {
               while (taken.get() < offered.get()) {
                 try {
@@ -217,8 +221,7 @@ class ThreadHostTest {
                 }
               }
               return Long.MAX_VALUE;
-            },
-            failure -> {});
+            });
     for (int i = 1; i <= wakes; i++) {
       offered.incrementAndGet();
       handle.wake();
@@ -243,15 +246,14 @@ class ThreadHostTest {
     AtomicInteger running = new AtomicInteger();
     AtomicInteger maxConcurrent = new AtomicInteger();
     Handle handle =
-        host.host(
-            "test",
+        start(
+            host,
             now -> {
               maxConcurrent.accumulateAndGet(running.incrementAndGet(), Math::max);
               taken.set(offered.get());
               running.decrementAndGet();
               return Long.MAX_VALUE;
-            },
-            failure -> {});
+            });
     Thread[] callers = new Thread[3];
     for (int caller = 0; caller < callers.length; caller++) {
       boolean runsInline = caller != 0;
@@ -284,15 +286,14 @@ class ThreadHostTest {
     CompletableFuture<Void> deadlineTurn = new CompletableFuture<>();
     AtomicInteger turns = new AtomicInteger();
     Handle handle =
-        host.host(
-            "test",
+        start(
+            host,
             now -> {
               if (turns.incrementAndGet() == 3) {
                 deadlineTurn.complete(null);
               }
               return turns.get() == 2 ? now.monotonicNanos() + 1_000_000 : Long.MAX_VALUE;
-            },
-            failure -> {});
+            });
     while (turns.get() == 0) {
       Thread.onSpinWait(); // Wait for the actor's first run, which happens on a pool thread.
     }
@@ -308,16 +309,15 @@ class ThreadHostTest {
     AtomicInteger turns = new AtomicInteger();
     Thread testThread = Thread.currentThread();
     Handle handle =
-        host.host(
-            "test",
+        start(
+            host,
             now -> {
               turns.incrementAndGet();
               if (Thread.currentThread().equals(testThread)) {
                 inline.incrementAndGet();
               }
               return turns.get() > 1 && turns.get() < 100 ? now.monotonicNanos() : Long.MAX_VALUE;
-            },
-            failure -> {});
+            });
     while (turns.get() == 0) {
       Thread.onSpinWait();
     }
@@ -362,26 +362,24 @@ class ThreadHostTest {
   void actorRunsAtDeadlineWithoutWakeup() throws Exception {
     CountDownLatch turns = new CountDownLatch(3);
     Handle handle =
-        host.host(
-            "test",
+        start(
+            host,
             now -> {
               turns.countDown();
               return now.monotonicNanos() + 1_000_000;
-            },
-            failure -> {});
+            });
     assertThat(turns.await(30, TimeUnit.SECONDS)).isTrue();
     handle.close();
   }
 
   /** Starts an idle actor that records the current thread each time it runs. */
   private Handle startRecordingActor(BlockingQueue<Thread> runThreads) {
-    return noLingerHost.host(
-        "test",
+    return start(
+        noLingerHost,
         now -> {
           runThreads.add(Thread.currentThread());
           return Long.MAX_VALUE;
-        },
-        failure -> {});
+        });
   }
 
   @Test
@@ -413,16 +411,15 @@ class ThreadHostTest {
     BlockingQueue<Thread> runThreads = new LinkedBlockingQueue<>();
     BlockingQueue<Long> due = new LinkedBlockingQueue<>();
     Handle handle =
-        noLingerHost.host(
-            "test",
+        start(
+            noLingerHost,
             now -> {
               runThreads.add(Thread.currentThread());
               if (due.isEmpty()) {
                 due.add(now.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(delayMillis));
               }
               return now.monotonicNanos() < due.element() ? due.element() : Long.MAX_VALUE;
-            },
-            failure -> {});
+            });
     Thread first = runThreads.take();
     first.join();
     Thread second = runThreads.take();
@@ -435,14 +432,13 @@ class ThreadHostTest {
   void inlineTurnWithDeadlineRestartsThread() throws Exception {
     BlockingQueue<Thread> runThreads = new LinkedBlockingQueue<>();
     Handle handle =
-        noLingerHost.host(
-            "test",
+        start(
+            noLingerHost,
             now -> {
               runThreads.add(Thread.currentThread());
               boolean inline = Thread.currentThread().equals(testThread);
               return inline ? now.monotonicNanos() + 1_000_000 : Long.MAX_VALUE;
-            },
-            failure -> {});
+            });
     runThreads.take().join();
     handle.wakeHere();
     assertThat(runThreads.take()).isSameAs(testThread);
@@ -480,13 +476,12 @@ class ThreadHostTest {
   void closeReturnsAfterTheLastTurn() {
     AtomicInteger turns = new AtomicInteger();
     Handle handle =
-        host.host(
-            "test",
+        start(
+            host,
             now -> {
               turns.incrementAndGet();
               return now.monotonicNanos();
-            },
-            failure -> {});
+            });
     handle.close();
     int after = turns.get();
     handle.wake();

@@ -11,7 +11,7 @@ import io.quorate.core.session.SessionLimits;
 import java.io.InputStream;
 
 /** A state machine that runs the test's code inside each command. */
-public final class ScriptedStateMachine implements StateMachine {
+public class ScriptedStateMachine implements StateMachine {
   Runnable duringApply = () -> {};
 
   public Applier newApplier() {

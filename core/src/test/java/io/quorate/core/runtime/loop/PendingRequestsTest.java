@@ -5,7 +5,7 @@ package io.quorate.core.runtime.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.metrics.ConsensusMetrics;
-import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
@@ -19,20 +19,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PendingRequestsTest {
-  private record RefusalCollector(List<Refusal> all) implements ReplySink {
-    @Override
-    public void done(long tag, long index, long epoch, byte[] result) {
-      throw new AssertionError("expected a refusal, got a result");
-    }
-
-    @Override
-    public void refused(long tag, Refusal refusal) {
-      all.add(refusal);
-    }
-
-    @Override
-    public void flush() {}
-  }
 
   @Test
   void adminRequestInProgressIsIndeterminateWhenReplicaHalts() {
@@ -40,12 +26,12 @@ class PendingRequestsTest {
     ReplicaEventQueue queue = new ReplicaEventQueue(RuntimeLimits.DEFAULT, metrics);
     PendingRequests calls =
         new PendingRequests(queue, new ApplyQueue(), Duration.ofSeconds(1), metrics);
-    RefusalCollector sink = new RefusalCollector(new ArrayList<>());
+    List<Object> replies = new ArrayList<>();
+    var sink = ReplyUtils.sink(replies::add, replies::add);
     calls.add(new AdminCall(new AdminCommand.TransferLeadership(null), sink, 1));
 
     calls.rejectAll(Refusal.of(RefusalCode.HALTED, "the disk failed"));
 
-    assertThat(sink.all())
-        .containsExactly(Refusal.of(RefusalCode.INDETERMINATE, "the disk failed"));
+    assertThat(replies).containsExactly(Refusal.of(RefusalCode.INDETERMINATE, "the disk failed"));
   }
 }

@@ -25,7 +25,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -80,13 +79,13 @@ class EmbeddedClientTest {
 
   @Test
   void blockedCallbackDoesNotBlockOtherCalls() {
-    CountDownLatch slept = new CountDownLatch(1);
+    var released = new CompletableFuture<Boolean>();
     Session session = node.log().openSession().join();
     CompletableFuture<Receipt> first = new CompletableFuture<>();
     CompletableFuture<Receipt> sleeper =
         first.thenApply(receipt -> {
           Receipt second = session.submit(COMMAND).thenApply(again -> again).join();
-          await(slept);
+          released.join();
           return second;
         });
     // Submit from another thread, so that the blocking callback cannot run on the test thread if
@@ -96,7 +95,7 @@ class EmbeddedClientTest {
       assertThat(session.submit(COMMAND).join().index()).isPositive();
     }
     assertThat(node.log().read(new byte[0], FRESH).join()).isNotEmpty();
-    slept.countDown();
+    released.complete(true);
     assertThat(sleeper.join().index()).isPositive();
   }
 
@@ -144,14 +143,6 @@ class EmbeddedClientTest {
       System.gc();
     } while (node.status().sessions() != 1);
     kept.submit(COMMAND).get();
-  }
-
-  private static void await(CountDownLatch latch) {
-    try {
-      latch.await();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   @Test

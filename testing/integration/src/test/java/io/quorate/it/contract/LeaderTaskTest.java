@@ -11,21 +11,19 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Role;
 import io.quorate.api.RoleChange;
-import io.quorate.api.statemachine.ApplyContext;
-import io.quorate.api.statemachine.SnapshotSource;
-import io.quorate.api.statemachine.StateMachine;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.ContractTestStateMachine;
 import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Scanner;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -43,46 +41,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("full")
 class LeaderTaskTest {
 
-  /**
-   * A state machine that records the node and epoch submitted by each leader task, skipping
-   * consecutive duplicates.
-   */
-  private static final class EpochRecorder implements StateMachine {
-    private final List<String> lines = new ArrayList<>();
-
-    @Override
-    public byte[] apply(byte[] command, ApplyContext context) {
-      String line = text(command);
-      if (lines.isEmpty() || !lines.getLast().equals(line)) {
-        lines.add(line);
-      }
-      return new byte[0];
-    }
-
-    @Override
-    public byte[] query(byte[] query) {
-      return bytes(String.join("\n", lines));
-    }
-
-    @Override
-    public SnapshotSource capture() {
-      byte[] all = bytes(String.join("\n", lines));
-      return out -> out.write(all);
-    }
-
-    @Override
-    public void restore(InputStream in, int version) throws IOException {
-      lines.clear();
-      lines.addAll(text(in.readAllBytes()).lines().toList());
-    }
-  }
-
   @TempDir private Path tempDir;
 
   @AutoClose private LocalCluster cluster;
   private final Map<NodeId, List<RoleChange>> roles = new TreeMap<>();
   private final List<Lead> leads = new CopyOnWriteArrayList<>();
-  private volatile List<String> reports = List.of();
+  private volatile List<Long> reports = List.of();
 
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "s3", "paxos"})
@@ -102,16 +66,15 @@ class LeaderTaskTest {
     transferLeadership(Optional.of(crashed));
     awaitReportAfter(third);
 
-    // Each epoch appears once and in order: an old leader cannot write after a new one has.
-    assertThat(reports.stream().map(LeaderTaskTest::parseEpoch).toList())
-        .isSorted()
-        .doesNotHaveDuplicates();
+    // An old leader cannot write after a new one has.
+    assertThat(reports).isSorted();
+    assertThat(leads).map(Lead::epoch).doesNotHaveDuplicates();
     Await.until(
         () -> leads.stream().filter(lead -> !lead.isOver()).count() == 1,
         () -> "expected exactly one active leadership");
     for (Lead lead : leads) {
       boolean wasOver = lead.isOver();
-      boolean failed = failed(lead.submit(bytes("late " + lead.epoch())));
+      boolean failed = failed(lead.submit(bytes("note " + lead.epoch())));
       assertThat(failed).as("submit failed in epoch %s", lead.epoch()).isIn(wasOver, lead.isOver());
     }
     Await.until(
@@ -146,7 +109,7 @@ class LeaderTaskTest {
     CountDownLatch notifications = new CountDownLatch(1);
     cluster = new LocalCluster(tempDir, "raft", 1);
     QuorateNode node =
-        QuorateNode.builder(cluster.config("n1"), new EpochRecorder())
+        QuorateNode.builder(cluster.config("n1"), new ContractTestStateMachine())
             .onRole(change -> sleepUntilInterrupted(blocked, interrupted))
             .onRole(change -> {
               if (change.role() == Role.LEADER) {
@@ -203,11 +166,11 @@ class LeaderTaskTest {
     NodeId id = config.node();
     List<RoleChange> notifications = new CopyOnWriteArrayList<>();
     roles.put(id, notifications);
-    return QuorateNode.builder(config, new EpochRecorder())
+    return QuorateNode.builder(config, new ContractTestStateMachine())
         .onRole(notifications::add)
         .whileLeading(lead -> {
           leads.add(lead);
-          byte[] report = bytes(id + " " + lead.epoch());
+          byte[] report = bytes("note " + lead.epoch());
           lead.every(Duration.ofMillis(5), () -> lead.submit(report).join());
         })
         .start();
@@ -233,10 +196,10 @@ class LeaderTaskTest {
     Await.until(
         () -> {
           readReports();
-          return !reports.isEmpty() && parseEpoch(reports.getLast()) > epoch;
+          return !reports.isEmpty() && reports.getLast() > epoch;
         },
         () -> "no report after epoch " + epoch + ": " + reports + ", " + roles);
-    return parseEpoch(reports.getLast());
+    return reports.getLast();
   }
 
   /**
@@ -246,12 +209,11 @@ class LeaderTaskTest {
     cluster
         .node(awaitLeader().value())
         .log()
-        .read(new byte[0], ReadConsistency.LINEARIZABLE)
-        .handle((lines, failure) -> failure == null ? reports = text(lines).lines().toList() : null)
+        .read(bytes("diary"), ReadConsistency.LINEARIZABLE)
+        .handle((words, failure) ->
+            failure == null
+                ? reports = new Scanner(text(words)).tokens().map(Long::valueOf).toList()
+                : null)
         .join();
-  }
-
-  private static long parseEpoch(String line) {
-    return Long.parseLong(line.split(" ")[1]);
   }
 }

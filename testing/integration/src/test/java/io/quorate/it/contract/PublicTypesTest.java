@@ -29,7 +29,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -46,15 +45,11 @@ class PublicTypesTest {
 
   /** Blocks queries until the test releases them. */
   private static final class BlockingQueryMachine extends EchoStateMachine {
-    private volatile CountDownLatch queriesReleased = new CountDownLatch(0);
+    private volatile CompletableFuture<?> queriesReleased = CompletableFuture.allOf();
 
     @Override
     public byte[] query(byte[] query) {
-      try {
-        queriesReleased.await();
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
+      queriesReleased.join();
       return query;
     }
   }
@@ -89,11 +84,11 @@ class PublicTypesTest {
 
   /** Returns the name of the thread that runs a callback registered before the response arrives. */
   private String callbackThreadName(ReplicatedLog log) {
-    machine.queriesReleased = new CountDownLatch(1);
+    machine.queriesReleased = new CompletableFuture<>();
     CompletableFuture<String> name =
         log.read(new byte[0], ReadConsistency.LINEARIZABLE)
             .thenApply(answer -> Thread.currentThread().getName());
-    machine.queriesReleased.countDown();
+    machine.queriesReleased.complete(null);
     return name.join();
   }
 

@@ -10,15 +10,12 @@ import io.quorate.api.ReadConsistency;
 import io.quorate.api.effect.Effect;
 import io.quorate.api.effect.EffectOptions;
 import io.quorate.api.statemachine.ApplyContext;
-import io.quorate.api.statemachine.QueryContext;
-import io.quorate.api.statemachine.SnapshotSource;
-import io.quorate.api.statemachine.StateMachine;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.EchoStateMachine;
 import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -41,8 +38,8 @@ class TimersAndEffectsTest {
    * Tracks orders. {@code reserve o1} sets an expiry timer, and {@code accept o1} emits a payment
    * effect.
    */
-  private static final class OrderMachine implements StateMachine {
-    private TreeMap<String, String> orders = new TreeMap<>();
+  private static final class OrderMachine extends EchoStateMachine {
+    private final TreeMap<String, String> orders = new TreeMap<>();
 
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
@@ -65,22 +62,8 @@ class TimersAndEffectsTest {
     }
 
     @Override
-    public byte[] query(byte[] query, QueryContext now) {
-      return bytes(orders + " at " + now.index());
-    }
-
-    @Override
-    public SnapshotSource capture() {
-      byte[] all = bytes(String.join(" ", orders.keySet()));
-      return out -> out.write(all);
-    }
-
-    @Override
-    public void restore(InputStream in, int version) throws IOException {
-      orders = new TreeMap<>();
-      for (String order : text(in.readAllBytes()).split(" ")) {
-        orders.put(order, "restored");
-      }
+    public byte[] query(byte[] query) {
+      return bytes(orders.toString());
     }
   }
 
@@ -109,7 +92,7 @@ class TimersAndEffectsTest {
       node.log().submitIdempotent(bytes("reserve o1")).join();
       node.log().submitIdempotent(bytes("reserve o2")).join();
       node.log().submitIdempotent(bytes("accept o2")).join();
-      Await.until(() -> state(node).startsWith("{o2=paid}"), () -> state(node));
+      Await.until(() -> state(node).equals("{o2=paid}"), () -> state(node));
       assertThat(attempts).hasSize(3);
       assertThat(attempts.stream().map(each -> each.substring(2)).distinct()).hasSize(1);
       Await.until(

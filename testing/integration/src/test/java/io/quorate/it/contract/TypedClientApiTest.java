@@ -31,7 +31,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
@@ -56,7 +55,7 @@ class TypedClientApiTest {
   record Balance(String account, long amount) {}
 
   private static class Accounts implements TypedStateMachine<Command, Balance, String> {
-    private final CountDownLatch unblock = new CountDownLatch(1);
+    private final CompletableFuture<Boolean> unblock = new CompletableFuture<>();
     private Map<String, Long> amounts = new TreeMap<>();
 
     @Override
@@ -66,18 +65,10 @@ class TypedClientApiTest {
             throw new IllegalStateException("the amount must not be negative");
         case Pay pay -> new Balance(pay.to, amounts.merge(pay.to, pay.amount, Long::sum));
         case Wait wait -> {
-          await();
+          unblock.join();
           yield new Balance("", 0);
         }
       };
-    }
-
-    private void await() {
-      try {
-        unblock.await();
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
     }
 
     @Override
@@ -118,7 +109,7 @@ class TypedClientApiTest {
 
   @AfterEach
   void stop() {
-    machine.unblock.countDown();
+    machine.unblock.complete(true);
     node.close();
   }
 
@@ -145,7 +136,7 @@ class TypedClientApiTest {
       session.submit(new Pay("ben", 1));
     }
 
-    slow.unblock.countDown();
+    slow.unblock.complete(true);
 
     assertThat(session.submit(new Pay("ann", 1)).join().result().amount()).isEqualTo(1);
     assertThat(idle.submit(new Pay("ben", 1)).join().result().amount()).isEqualTo(13);
@@ -256,7 +247,7 @@ class TypedClientApiTest {
     CompletableFuture<TypedReceipt<Balance>> cancelled = session.submit(new Pay("ann", 1));
     assertThat(cancelled.cancel(false)).isTrue();
     assertThat(cancelled).isCancelled();
-    machine.unblock.countDown();
+    machine.unblock.complete(true);
     assertThat(session.submit(new Pay("ann", 1)).join().result().amount()).isBetween(1L, 2L);
   }
 

@@ -11,13 +11,12 @@ import io.quorate.api.Session;
 import io.quorate.api.error.ReadRefused;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
-import io.quorate.api.statemachine.StateMachine;
 import io.quorate.api.watch.Watch;
 import io.quorate.node.ClientSettings;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateNode;
+import io.quorate.sim.contract.EchoStateMachine;
 import io.quorate.sim.local.LocalCluster;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -123,7 +122,7 @@ class CallFromStateMachineTest {
     }
   }
 
-  private static final class CallingMachine implements StateMachine {
+  private static final class CallingMachine extends EchoStateMachine {
     private record Plan(String method, Callable<?> call, CompletableFuture<String> outcome) {}
 
     private volatile Plan plan = new Plan("", () -> "", new CompletableFuture<>());
@@ -172,8 +171,5 @@ class CallFromStateMachineTest {
       enter("capture");
       return _ -> {};
     }
-
-    @Override
-    public void restore(InputStream in, int version) {}
   }
 }

@@ -8,14 +8,12 @@ import io.quorate.api.effect.Effect;
 import io.quorate.api.effect.EffectHandler;
 import io.quorate.api.effect.EffectOptions;
 import io.quorate.api.statemachine.ApplyContext;
-import io.quorate.api.statemachine.SnapshotSource;
-import io.quorate.api.statemachine.StateMachine;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.EchoStateMachine;
 import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +21,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /** A state machine that emits one effect per order and records its outcome. */
-final class OrderProcessingStateMachine implements StateMachine {
+final class OrderProcessingStateMachine extends EchoStateMachine {
   /** A short backoff, with enough attempts for the unreliable receivers in these tests. */
   static final EffectOptions FAST_RETRIES =
       EffectOptions.DEFAULT
@@ -48,16 +46,6 @@ final class OrderProcessingStateMachine implements StateMachine {
   @Override
   public byte[] query(byte[] query) {
     return bytes(orders.toString());
-  }
-
-  @Override
-  public SnapshotSource capture() {
-    throw new UnsupportedOperationException("snapshots are not supported");
-  }
-
-  @Override
-  public void restore(InputStream in, int version) {
-    throw new UnsupportedOperationException("snapshots are not supported");
   }
 
   /**

@@ -8,9 +8,8 @@ import io.quorate.api.NodeId;
 import io.quorate.api.Session;
 import io.quorate.api.SessionOptions;
 import io.quorate.core.log.CommandKind;
-import io.quorate.core.port.Gateway;
+import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.port.SubmitRequest;
-import io.quorate.core.protocol.Refusal;
 import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.session.KeepAliveCommand;
 import io.quorate.grpc.BearerToken;
@@ -207,26 +206,13 @@ final class SessionOwnershipTest {
             false);
     boolean renews = kind == CommandKind.KEEP_ALIVE;
     byte[] payload = renews ? KeepAliveCommand.encode(new long[] {0, session}, 2) : PUT;
-    var reply = new Reply(new CompletableFuture<>());
+    var text = new CompletableFuture<String>();
+    var reply =
+        ReplyUtils.sink(_ -> text.complete("done"), refusal -> text.complete(refusal.text()));
     try (var gateway = new GrpcGateway(config, Endpoint.parse(leader.address().toString()), null)) {
       gateway.submit(SubmitRequest.of(kind, renews ? 0 : session, 1, 1, payload), reply, 0);
       gateway.flush();
-      return Await.value(reply.text());
+      return Await.value(text);
     }
-  }
-
-  private record Reply(CompletableFuture<String> text) implements Gateway.ReplySink {
-    @Override
-    public void done(long tag, long index, long epoch, byte[] result) {
-      text.complete("done");
-    }
-
-    @Override
-    public void refused(long tag, Refusal refusal) {
-      text.complete(refusal.text());
-    }
-
-    @Override
-    public void flush() {}
   }
 }

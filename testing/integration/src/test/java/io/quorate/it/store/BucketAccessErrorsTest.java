@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.Role;
 import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.it.store.StoreEmulator.StoreBehavior;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.plugin.StartException;
@@ -41,17 +42,16 @@ final class BucketAccessErrorsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "403 | AccessDenied | grant s3:GetObject, s3:PutObject and s3:DeleteObject on the prefix",
-        "403 | RequestTimeTooSkewed | the local clock differs too much",
-        "403 | SignatureDoesNotMatch | check the access key ID and secret access key",
-        "404 | NoSuchBucket | the bucket does not exist; create it, or correct its name or region",
+        "403 AccessDenied | grant s3:GetObject, s3:PutObject and s3:DeleteObject on the prefix",
+        "403 RequestTimeTooSkewed | the local clock differs too much",
+        "403 SignatureDoesNotMatch | check the access key ID and secret access key",
+        "404 NoSuchBucket | the bucket does not exist; create it, or correct its name or region",
       })
-  void startFailsIfStoreRejectsAllRequests(int status, String code, String expectedMessage)
+  void startFailsIfStoreRejectsAllRequests(String error, String expectedMessage)
       throws IOException {
-    int port = FreePorts.nextPort();
-    try (var server = new FailingS3Server(port, status, code)) {
-      assertThat(server).isNotNull();
-      assertRefused(config(port, true), expectedMessage);
+    try (var store = new StoreEmulator(StoreBehavior.DIRECTORY_BUCKET)) {
+      store.setError(error);
+      assertRefused(config(store.uri().getPort(), true), expectedMessage);
     }
   }
 
@@ -69,15 +69,10 @@ final class BucketAccessErrorsTest {
   void aNodeWaitsForAStoreThatStartsLater() throws IOException {
     int port = FreePorts.nextPort();
     try (QuorateNode node = QuorateNode.start(config(port, true), new KvStateMachine())) {
-      Await.until(
-          () -> protocol(node).roleReason().contains("Connection refused"),
-          () -> "the status does not report the cause: " + protocol(node));
-      assertThat(protocol(node).role()).isNotIn(Role.LEADER, Role.HALTED);
+      awaitError(node, "Connection refused");
       try (S3Endpoint late =
           S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS.withPort(port))) {
-        Await.until(
-            () -> protocol(node).role() == Role.LEADER,
-            () -> "the node did not become leader: " + protocol(node));
+        awaitLeadership(node);
         assertThat(late.objectKeys()).isNotEmpty();
       }
     }
@@ -96,36 +91,31 @@ final class BucketAccessErrorsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "403 | AccessDenied | grant s3:GetObject",
-        "403 | RequestTimeTooSkewed | synchronize the clock",
-        "404 | NoSuchBucket | the bucket does not exist",
+        "403 AccessDenied | grant s3:GetObject",
+        "403 RequestTimeTooSkewed | synchronize the clock",
+        "404 NoSuchBucket | the bucket does not exist",
       })
-  void runningNodeReportsStoreErrorAndRecovers(int status, String code, String expectedMessage)
+  void runningNodeReportsStoreErrorAndRecovers(String error, String expectedMessage)
       throws IOException {
-    int port = FreePorts.nextPort();
-    try (QuorateNode node = startRefused(port, status, code, expectedMessage);
-        S3Endpoint working =
-            S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS.withPort(port))) {
-      assertThat(working.port()).isEqualTo(port);
-      Await.until(
-          () -> protocol(node).role() == Role.LEADER,
-          () -> "the node did not become leader: " + protocol(node));
-      assertThat(protocol(node).roleReason()).doesNotContain(expectedMessage);
+    try (var store = new StoreEmulator(StoreBehavior.DIRECTORY_BUCKET)) {
+      store.setError(error);
+      try (var node =
+          QuorateNode.start(config(store.uri().getPort(), false), new KvStateMachine())) {
+        awaitError(node, expectedMessage);
+        store.setError(null);
+        awaitLeadership(node);
+        assertThat(protocol(node).roleReason()).doesNotContain(expectedMessage);
+      }
     }
   }
 
-  private QuorateNode startRefused(int port, int status, String code, String expectedMessage)
-      throws IOException {
-    QuorateNode node;
-    try (var server = new FailingS3Server(port, status, code)) {
-      assertThat(server).isNotNull();
-      node = QuorateNode.start(config(port, false), new KvStateMachine());
-      Await.until(
-          () -> protocol(node).roleReason().contains(expectedMessage),
-          () -> "the status does not report the cause: " + protocol(node));
-      assertThat(protocol(node).role()).isNotIn(Role.LEADER, Role.HALTED);
-    }
-    return node;
+  private static void awaitError(QuorateNode node, String message) {
+    Await.untilAsserted(() -> assertThat(protocol(node).roleReason()).contains(message));
+    assertThat(protocol(node).role()).isNotIn(Role.LEADER, Role.HALTED);
+  }
+
+  private static void awaitLeadership(QuorateNode node) {
+    Await.until(() -> protocol(node).role() == Role.LEADER, () -> "no leader: " + protocol(node));
   }
 
   private static ReplicaStatus protocol(QuorateNode node) {

@@ -69,6 +69,7 @@ final class StoreEmulator implements AutoCloseable {
   private final Map<String, Long> lastWriteNanos = new ConcurrentHashMap<>();
   private final AtomicInteger pages = new AtomicInteger();
   private volatile boolean restarting;
+  private volatile @Nullable String error;
 
   StoreEmulator(StoreBehavior behavior) throws IOException {
     this.behavior = behavior;
@@ -92,6 +93,11 @@ final class StoreEmulator implements AutoCloseable {
     restarting = value;
   }
 
+  /** Answers every request with an HTTP status and an S3 error code, until this is set to null. */
+  void setError(@Nullable String statusAndCode) {
+    error = statusAndCode;
+  }
+
   private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
       byte[] body = exchange.getRequestBody().readAllBytes();
@@ -102,7 +108,8 @@ final class StoreEmulator implements AutoCloseable {
         sendErrorPage(exchange);
         return;
       }
-      String refusal = refusal(exchange);
+      String injected = error;
+      String refusal = injected == null ? refusal(exchange) : injected;
       if (refusal == null) {
         forward(exchange, body);
       } else {

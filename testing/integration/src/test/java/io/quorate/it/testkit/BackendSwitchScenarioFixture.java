@@ -17,7 +17,6 @@ import io.quorate.core.identity.IdentityReport;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.AdminCommand;
-import io.quorate.core.protocol.Refusal;
 import io.quorate.core.runtime.switching.BackendSwitchCheckResponse;
 import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
@@ -28,6 +27,7 @@ import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimBackendSwitchManager;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.cluster.SimPlugin;
+import io.quorate.sim.contract.FutureReplySink;
 import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -193,23 +193,8 @@ abstract class BackendSwitchScenarioFixture implements AutoCloseable {
   static CompletableFuture<byte[]> send(SimNode node, BackendSwitchRequest request) {
     var response = new CompletableFuture<byte[]>();
     node.ask(gateway ->
-        gateway.ask(Gateway.Subject.SWITCH, request.encode(), new FutureSink(response), 0));
+        gateway.ask(Gateway.Subject.SWITCH, request.encode(), new FutureReplySink(response), 0));
     return response;
-  }
-
-  private record FutureSink(CompletableFuture<byte[]> response) implements Gateway.ReplySink {
-    @Override
-    public void done(long tag, long index, long epoch, byte[] result) {
-      response.complete(result);
-    }
-
-    @Override
-    public void refused(long tag, Refusal refusal) {
-      response.completeExceptionally(new AssertionError(refusal.text()));
-    }
-
-    @Override
-    public void flush() {}
   }
 
   @AfterEach
