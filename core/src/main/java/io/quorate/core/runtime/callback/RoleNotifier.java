@@ -72,7 +72,7 @@ public final class RoleNotifier implements ReplicaObserver, AutoCloseable {
     start(replica, log, new ThreadCallbackScheduler(resources));
   }
 
-  /** Like {@link #start(Supplier, ReplicatedLog)}, with a custom scheduler. */
+  /** Like {@link #start(Supplier, ReplicatedLog, ProcessResources)}, with a custom scheduler. */
   public synchronized void start(
       Supplier<@Nullable Replica> replica, ReplicatedLog log, CallbackScheduler scheduler) {
     for (Lead.Duty duty : callbacks.leaderTasks()) {

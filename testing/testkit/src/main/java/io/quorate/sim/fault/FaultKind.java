@@ -214,6 +214,7 @@ public enum FaultKind {
   private final String keyword;
 
   /** The type of each target. */
+  @SuppressWarnings("ImmutableEnumChecker") // Only the constructor changes it.
   private final List<String> targets = new ArrayList<>();
 
   FaultKind(String syntax, String family) {
