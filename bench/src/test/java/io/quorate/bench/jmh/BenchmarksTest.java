@@ -2,6 +2,7 @@
 
 package io.quorate.bench.jmh;
 
+import org.junit.jupiter.api.parallel.ResourceLock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.openjdk.jmh.annotations.Benchmark;
 
 /** Runs each benchmark for a few milliseconds to check that it works. The scores are ignored. */
+@ResourceLock("TempDirectories") // The groups of one JVM share their prefix.
 final class BenchmarksTest {
   private static final String SHORT = " -wi 0 -i 1 -r 5ms";
   private static final List<Class<?>> COMPONENTS =

@@ -2,6 +2,7 @@
 
 package io.quorate.bench.ycsb;
 
+import org.junit.jupiter.api.parallel.ResourceLock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -29,6 +30,7 @@ import site.ycsb.measurements.Measurements;
 import site.ycsb.measurements.exporter.JSONArrayMeasurementsExporter;
 import site.ycsb.measurements.exporter.TextMeasurementsExporter;
 
+@ResourceLock("TempDirectories") // The groups of one JVM share their prefix.
 final class YcsbTest {
   @TempDir private Path directory;
 
