@@ -18,6 +18,7 @@ import io.quorate.core.runtime.ProcessResources;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.ObjectStorage;
+import io.quorate.node.plugin.RuntimeModule;
 import io.quorate.node.plugin.SharedLog;
 import io.quorate.node.plugin.StorageEngine;
 import io.quorate.node.wiring.ExplicitBindingsModule;
@@ -60,7 +61,7 @@ record ReplicaPlugins(
                 // together.
                 Stream.of(Backend.class, StorageEngine.class, Network.class)
                     .forEach(binder::getProvider);
-                binder.bind(ProcessResources.class).toInstance(resources);
+                binder.install(RuntimeModule.of(resources));
                 config.plugins().forEach(binder::install);
               });
     } catch (CreationException e) {
@@ -139,7 +140,7 @@ record ReplicaPlugins(
 
   /** Creates the component that a single plugin binds. */
   static <T> T instance(Class<T> type, Module plugin, ProcessResources resources) {
-    Module runtime = binder -> binder.bind(ProcessResources.class).toInstance(resources);
+    Module runtime = RuntimeModule.of(resources);
     return Guice.createInjector(Stage.PRODUCTION, new ExplicitBindingsModule(), runtime, plugin)
         .getInstance(type);
   }

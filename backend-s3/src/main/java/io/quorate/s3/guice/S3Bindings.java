@@ -8,6 +8,7 @@ import com.google.inject.Singleton;
 import io.quorate.core.port.Backend;
 import io.quorate.core.runtime.ProcessResources;
 import io.quorate.node.plugin.ObjectStorage;
+import io.quorate.node.plugin.RuntimeModule;
 import io.quorate.node.plugin.SharedLog;
 import io.quorate.s3.S3Config;
 import io.quorate.s3.backend.S3Backend;
@@ -23,6 +24,11 @@ final class S3Bindings extends AbstractModule {
   S3Bindings(S3Config config, StoreLocation location) {
     this.config = config;
     this.location = location;
+  }
+
+  @Override
+  protected void configure() {
+    install(new RuntimeModule());
   }
 
   @Provides

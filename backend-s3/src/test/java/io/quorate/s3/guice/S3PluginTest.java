@@ -53,7 +53,6 @@ final class S3PluginTest {
 
   private static Injector injector(String text) {
     return Guice.createInjector(
-        binder -> binder.bind(ProcessResources.class).toInstance(ProcessResources.SHARED),
         new S3Plugin().configure(document(text).section("quorate").section("s3")));
   }
 

@@ -6,7 +6,6 @@ import com.google.inject.Guice;
 import com.google.inject.Module;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.core.port.Backend;
-import io.quorate.core.runtime.ProcessResources;
 import io.quorate.node.config.ConfigDocument;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.BackendPlugin;
@@ -52,10 +51,7 @@ public final class BackendPlugins {
     if (!document.problems().isEmpty()) {
       throw new ConfigurationException(document.problems());
     }
-    return Guice.createInjector(
-            binder -> binder.bind(ProcessResources.class).toInstance(ProcessResources.SHARED),
-            module)
-        .getInstance(Backend.class);
+    return Guice.createInjector(module).getInstance(Backend.class);
   }
 
   private static ConfigurationException unknown(String name) {

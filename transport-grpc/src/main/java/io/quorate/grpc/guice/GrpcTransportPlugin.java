@@ -18,6 +18,7 @@ import io.quorate.node.config.DurationRange;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.config.TlsSettings;
 import io.quorate.node.plugin.Network;
+import io.quorate.node.plugin.RuntimeModule;
 import io.quorate.node.plugin.TransportPlugin;
 import java.time.Duration;
 import java.util.Optional;
@@ -50,6 +51,7 @@ public final class GrpcTransportPlugin implements TransportPlugin {
   public Module configure(ConfigSection section, @Nullable TlsSettings tls) {
     GrpcSettings settings = read(section, tls);
     return binder -> {
+      binder.install(new RuntimeModule());
       var resources = binder.getProvider(ProcessResources.class);
       binder.bind(Network.class).toProvider(() -> new GrpcNetwork(settings, resources.get()));
     };

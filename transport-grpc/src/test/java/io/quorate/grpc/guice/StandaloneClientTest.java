@@ -9,7 +9,6 @@ import com.google.inject.Guice;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
-import io.quorate.core.runtime.ProcessResources;
 import io.quorate.grpc.EchoRequestHandler;
 import io.quorate.grpc.peer.TextMessage;
 import io.quorate.node.GroupConfig;
@@ -59,11 +58,8 @@ final class StandaloneClientTest {
     Endpoint address = new Endpoint("127.0.0.1", FreePorts.nextPort());
     GroupConfig group = read("group = orders, members.n1 = \"" + address + "\"\n" + settings);
 
-    Network network =
-        Guice.createInjector(
-                binder -> binder.bind(ProcessResources.class).toInstance(ProcessResources.SHARED),
-                group.transport())
-            .getInstance(Network.class);
+    Network network = Guice.createInjector(group.transport()).getInstance(Network.class);
+
     Network.Place place =
         new Network.Place(
             GroupId.of("orders"),

@@ -9,6 +9,7 @@ import io.quorate.disk.LogOptions;
 import io.quorate.disk.LogStorageType;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.DataSize;
+import io.quorate.node.plugin.RuntimeModule;
 import io.quorate.node.plugin.StorageEngine;
 import io.quorate.node.plugin.StoragePlugin;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,7 @@ public final class DiskStoragePlugin implements StoragePlugin {
   public Module configure(ConfigSection section) {
     LogOptions options = read(section);
     return binder -> {
+      binder.install(new RuntimeModule());
       var resources = binder.getProvider(ProcessResources.class);
       binder
           .bind(StorageEngine.class)

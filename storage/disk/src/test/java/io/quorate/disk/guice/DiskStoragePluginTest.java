@@ -45,9 +45,7 @@ final class DiskStoragePluginTest {
             .findFirst()
             .orElseThrow();
     ConfigDocument document = ConfigDocument.parse("quorate.disk {}");
-    return Guice.createInjector(
-            binder -> binder.bind(ProcessResources.class).toInstance(ProcessResources.SHARED),
-            plugin.configure(section(document)))
+    return Guice.createInjector(plugin.configure(section(document)))
         .getInstance(StorageEngine.class);
   }
 
