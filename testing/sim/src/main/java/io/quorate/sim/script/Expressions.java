@@ -227,7 +227,8 @@ final class Expressions {
   }
 
   static boolean isTrue(Object value) {
-    return elements(value).stream().allMatch(each -> (Boolean) each);
+    List<?> all = elements(value);
+    return !all.isEmpty() && all.stream().allMatch(each -> (Boolean) each);
   }
 
   /** Formats a value as a fault line expects it. */

@@ -16,7 +16,7 @@ import java.util.Map;
 /**
  * The blocks of some scenario files, by name.
  *
- * @param scenarios each starts with the unindented steps that precede it in its file
+ * @param scenarios each starts with the unindented timeouts that precede it in its file
  * @param sharedSteps the {@code steps} blocks, which all files of a suite can call
  */
 record ScenarioFiles(Map<String, Step> scenarios, Map<String, Step> sharedSteps) {
@@ -43,7 +43,10 @@ record ScenarioFiles(Map<String, Step> scenarios, Map<String, Step> sharedSteps)
           define(scenarios, block);
         }
         case "steps" -> define(sharedSteps, block);
-        default -> preamble.add(block);
+        case "timeout" -> preamble.add(block);
+        default ->
+            throw new IllegalArgumentException(
+                block.location() + ": expected scenario, steps or timeout");
       }
     }
   }
