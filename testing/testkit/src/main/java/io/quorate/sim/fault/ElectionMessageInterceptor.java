@@ -228,14 +228,25 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
       }
       case SENDER_RECOVERS -> {
         SimNode sender = cluster.node(hold.from);
-        FaultKind kind = injector.tryAllowDiskLoss(sender) ? FaultKind.LOSE_DISK : FaultKind.CRASH;
-        injector.inject(injector.now(kind, sender, 0, MILLI));
+        injector.inject(injector.now(restartFault(sender), sender, 0, MILLI));
         // Heal the injected faults, because the restarted sender can recover only if the group has
         // a leader.
         disruptions.healAll();
       }
       default -> {}
     }
+  }
+
+  /**
+   * Chooses how the sender of a delayed message restarts. It usually keeps its data directory,
+   * because the receiver drops the messages of a directory that has been replaced.
+   */
+  private FaultKind restartFault(SimNode sender) {
+    if (!injector.tryAllowDiskLoss(sender)) {
+      return FaultKind.CRASH;
+    }
+    boolean keepsDirectory = cluster.bucket() == null && random.chance(0.7);
+    return keepsDirectory ? FaultKind.LOSE_MARKER : FaultKind.LOSE_DISK;
   }
 
   @Override
