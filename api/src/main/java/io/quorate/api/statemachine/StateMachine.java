@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * and must reach the same state. Implementations must take time and randomness only from {@link
  * ApplyContext}, and must not depend on threads or hash iteration order.
  *
- * <p>Methods are called by one thread at a time. Only {@link SnapshotSource#writeTo} runs
- * concurrently with other calls, unless you enable {@link #validatesConcurrently}.
+ * <p>Methods are called by one thread at a time. Only a {@link SnapshotSource} and a {@link
+ * QueryView} run concurrently with other calls, unless you enable {@link #validatesConcurrently}.
  *
  * <p>To change a state machine that is in use, see {@code
  * docs/using/changing-your-state-machine.md}.
@@ -116,6 +116,23 @@ public interface StateMachine {
   /** Like {@link #query(byte[])}, for queries that depend on the time, index or version. */
   default byte[] query(byte[] query, QueryContext context) {
     return query(query);
+  }
+
+  /**
+   * Returns a view that answers a slow query on another thread, so that commands do not wait for
+   * it. The replica calls this method for each query, at the point where it would call {@link
+   * #query(byte[], QueryContext)}, so the read has the same consistency. Commands do wait for this
+   * call, so it must not copy much of the state.
+   *
+   * <p>The replica may close a view unused, and then ask for another or call {@code query} instead.
+   * Exceptions are treated as in {@code query}.
+   *
+   * @param query the submitted bytes, which this method must not modify
+   * @return the view, or null (the default) to answer with {@code query}. That is faster for a
+   *     query that takes only microseconds
+   */
+  default @Nullable QueryView queryView(byte[] query) {
+    return null;
   }
 
   /**

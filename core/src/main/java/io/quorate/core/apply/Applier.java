@@ -365,11 +365,16 @@ public final class Applier {
    * @throws QueryFailedException if the state machine throws
    */
   public byte[] query(byte[] query, QueryContext context) {
+    return ((QueryResult.Answer) query(query, context, /* mayDetach= */ false)).bytes();
+  }
+
+  /** Like {@link #query(byte[], QueryContext)}, but may return the state machine's view instead. */
+  public QueryResult query(byte[] query, QueryContext context, boolean mayDetach) {
     checkConsistent();
     commands.rocksDigest.enter(/* query= */ true);
     LayoutObserver outer = guard().held.enterQuery();
     try {
-      return invoker.query(query, context);
+      return invoker.query(query, context, mayDetach, guard().held);
     } finally {
       LayoutObserver.exit(outer);
       commands.rocksDigest.exit();

@@ -80,6 +80,14 @@ final class HeldRecords extends LayoutObserver {
     return enter();
   }
 
+  /** Returns an observer like {@link #enterQuery}, for a query that runs on another thread. */
+  LayoutObserver copyForQuery() {
+    HeldRecords copy = new HeldRecords(machine, logged);
+    copy.byType.putAll(byType);
+    copy.inQuery = true;
+    return copy;
+  }
+
   @Override
   protected void onEncode(Layout layout) {
     if (inQuery || isChecked(layout, recorded)) {

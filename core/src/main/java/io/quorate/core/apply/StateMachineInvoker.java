@@ -5,14 +5,14 @@ package io.quorate.core.apply;
 import io.quorate.api.cbor.UnknownFieldException;
 import io.quorate.api.error.CommandRejected;
 import io.quorate.api.statemachine.QueryContext;
+import io.quorate.api.statemachine.QueryView;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.log.Slab;
 import io.quorate.core.port.LogStore.StorageFault;
-import io.quorate.core.protocol.Refusal;
-import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.core.session.FailureText;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -153,26 +153,26 @@ final class StateMachineInvoker {
     }
   }
 
-  /** See {@link Applier#query}. */
-  byte[] query(byte[] query, QueryContext context) {
+  /** See {@link Applier#query(byte[], QueryContext, boolean)}. */
+  QueryResult query(byte[] query, QueryContext context, boolean mayDetach, HeldRecords records) {
     enter(--queries);
     try {
-      byte[] answer = machine.query(query, context);
-      if (answer == null) {
-        throw new NullPointerException("the state machine returned null for a query");
-      }
-      return answer.clone();
+      QueryView view = mayDetach ? machine.queryView(query) : null;
+      return view == null
+          ? new QueryResult.Answer(copyOfAnswer(machine.query(query, context)))
+          : new DetachedQuery(view, records.copyForQuery(), replica, listener);
     } catch (Throwable e) {
       throwIfStorageFailed(e);
-      if (!(e instanceof CommandRejected)) {
-        listener.onFailure("a query failed in the state machine", e);
-      }
       // Any other Error fails only this query, because queries do not modify the state.
-      throw new QueryFailedException(
-          Refusal.of(RefusalCode.COMMAND_FAILED, FailureText.encode(e)), e);
+      throw QueryFailedException.report(e, listener);
     } finally {
       exit();
     }
+  }
+
+  /** Copies an answer, because the state machine may reuse the array or keep it in its state. */
+  static byte[] copyOfAnswer(byte[] answer) {
+    return Objects.requireNonNull(answer, "the state machine returned null for a query").clone();
   }
 
   /** Returns the digest of the state, or null if there is none. */

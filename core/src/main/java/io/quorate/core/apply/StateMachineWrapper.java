@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
-/** A state machine that passes its calls to another one, whose record layouts it shares. */
+/**
+ * A state machine that passes its calls to another one, whose record layouts it shares. It offers
+ * no {@linkplain #queryView views} by default, because they would bypass its own {@code query}.
+ */
 public interface StateMachineWrapper extends StateMachine {
   /** Returns the inner state machine. */
   StateMachine wrapped();

@@ -36,6 +36,7 @@ public final class WaitingTimeLimiter {
   private final LongSupplier monotonicNanos;
   private final ServiceTime commandTime = new ServiceTime();
   private final ServiceTime readTime = new ServiceTime();
+  private final ServiceTime viewTime = new ServiceTime();
   private final AtomicLong queuedReads = new AtomicLong();
   private final FairShare shares = new FairShare(TARGET_NANOS);
   private long lastCommitNanos;
@@ -58,6 +59,11 @@ public final class WaitingTimeLimiter {
     return admits(applyWaitNanos() + admittedBefore * readTime.nanos(), sink);
   }
 
+  /** Returns true if a query may wait for a thread that answers this many others before it. */
+  public boolean admitsView(ReplySink sink, int queriesBefore) {
+    return admits(queriesBefore * viewTime.nanos(), sink);
+  }
+
   /** Changes the number of reads that wait for the apply loop. */
   public void addQueuedReads(int delta) {
     queuedReads.addAndGet(delta);
@@ -69,6 +75,11 @@ public final class WaitingTimeLimiter {
 
   public ServiceTime readTime() {
     return readTime;
+  }
+
+  /** Returns the time of the queries that do not run on the apply loop. */
+  public ServiceTime viewTime() {
+    return viewTime;
   }
 
   /** Measures the commit latency, ignoring a single pause. Called by the replica loop. */

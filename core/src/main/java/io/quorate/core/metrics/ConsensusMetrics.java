@@ -32,6 +32,7 @@ public final class ConsensusMetrics {
   private final LongAdder roleChanges = counter("role_changes");
   private final Durations commandTimes = new Durations();
   private final Durations queueTimes = new Durations();
+  private final Durations queryTimes = new Durations();
   private final Durations syncTimes = new Durations();
   private final RoleHistory roles = new RoleHistory();
   private final BackupHealth backups;
@@ -155,6 +156,11 @@ public final class ConsensusMetrics {
    */
   public Durations queueTimes() {
     return queueTimes;
+  }
+
+  /** Returns the time that queries run in the state machine, without the time that they wait. */
+  public Durations queryTimes() {
+    return queryTimes;
   }
 
   /** Returns the latency of writing and syncing a group of log writes. */

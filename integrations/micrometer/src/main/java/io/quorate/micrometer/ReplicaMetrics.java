@@ -252,6 +252,10 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
           null,
           "Number of attempts refused because of the waiting time",
           "admission_refusals");
+      histogram(
+          "quorate.query.time",
+          "Time that queries run in the state machine",
+          ConsensusMetrics::queryTimes);
       count("quorate.reads", null, "Number of reads served", "reads_served");
       gauge("quorate.sessions", null, "Number of open client sessions", ReplicaReport::sessions);
     }

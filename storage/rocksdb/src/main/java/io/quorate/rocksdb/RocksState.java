@@ -2,7 +2,10 @@
 
 package io.quorate.rocksdb;
 
+import io.quorate.api.statemachine.QueryContext;
+import io.quorate.api.statemachine.QueryView;
 import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.RocksDigestSelector;
 import io.quorate.core.apply.StateTransaction;
 import io.quorate.core.log.Checksums;
@@ -18,6 +21,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -37,7 +41,7 @@ import org.slf4j.Logger;
  * the snapshot.
  *
  * <p>Like a state machine, an instance must be used by one thread at a time. Only {@link #close}
- * and the object returned by {@link #capture} may be used concurrently.
+ * and the objects returned by {@link #capture} and {@link #view} may be used concurrently.
  */
 public final class RocksState implements AutoCloseable {
   private static final Logger LOG = ReplicaLogger.of(RocksState.class);
@@ -70,6 +74,7 @@ public final class RocksState implements AutoCloseable {
   private final long cacheBytes;
   private final long largeBytes;
   private final MessageDigest sha256 = Checksums.sha256();
+  private final ScopedValue<StateView> answering = ScopedValue.newInstance();
   private StateDatabase database;
 
   /**
@@ -132,7 +137,8 @@ public final class RocksState implements AutoCloseable {
 
   /** Returns the value of a key, or null if the key is absent. */
   public byte @Nullable [] get(byte[] key) {
-    return database.get(checkKey(key));
+    checkKey(key);
+    return answering.isBound() ? answering.get().reader.get(key) : database.get(key);
   }
 
   /** Sets the value of a key. The key must not be empty. */
@@ -154,7 +160,29 @@ public final class RocksState implements AutoCloseable {
    * @param from the inclusive lower bound, or an empty array to start at the first key
    */
   public void scan(byte[] from, Visitor visitor) {
-    database.scan(from, (key, value) -> key.length == 0 || visitor.visit(key, value));
+    Visitor userKeys = (key, value) -> key.length == 0 || visitor.visit(key, value);
+    if (answering.isBound()) {
+      answering.get().reader.scan(from, userKeys);
+    } else {
+      database.scan(from, userKeys);
+    }
+  }
+
+  /**
+   * Returns a view for {@link StateMachine#queryView}, so that a query runs beside the commands:
+   *
+   * <pre>{@code
+   * public QueryView queryView(byte[] query) {
+   *   return state.view(context -> query(query, context));
+   * }
+   * }</pre>
+   *
+   * @param query computes the answer. On its thread, {@link #get}, {@link #scan} and {@link
+   *     #digest} see the state as it is now, and writes fail. Anything else that it uses must be
+   *     thread-safe, as the default codecs are
+   */
+  public QueryView view(Function<QueryContext, byte[]> query) {
+    return new StateView(query);
   }
 
   private static byte[] checkKey(byte[] key) {
@@ -165,6 +193,9 @@ public final class RocksState implements AutoCloseable {
   }
 
   private void recordChange(byte kind, byte[] key, byte[] value) {
+    if (answering.isBound()) {
+      throw new IllegalStateException("a query must not change the state");
+    }
     unmark();
     byte[] before = database.get(key);
     StateTransaction transaction = StateTransaction.current();
@@ -193,6 +224,9 @@ public final class RocksState implements AutoCloseable {
    * thread. See {@code docs/operating/upgrading-quorate.md}.
    */
   public byte[] digest() {
+    if (answering.isBound()) {
+      return answering.get().digest.clone();
+    }
     return RocksDigestSelector.usesHistory() ? changeHash.clone() : contents.toBytes();
   }
 
@@ -337,7 +371,28 @@ public final class RocksState implements AutoCloseable {
     }
   }
 
-  /** A point-in-time view of the state. */
+  /** The state at the time of one query. */
+  private final class StateView implements QueryView {
+    private final byte[] digest = digest();
+    private final StateDatabase.Reader reader = database.reader();
+    private final Function<QueryContext, byte[]> query;
+
+    StateView(Function<QueryContext, byte[]> query) {
+      this.query = query;
+    }
+
+    @Override
+    public byte[] answer(QueryContext context) {
+      return ScopedValue.where(answering, this).call(() -> query.apply(context));
+    }
+
+    @Override
+    public void close() {
+      reader.close();
+    }
+  }
+
+  /** A point-in-time view of the state, for a snapshot. */
   private final class StateSnapshot implements SnapshotSource {
     private final StateDatabase source;
     private final StateDatabase.View view;

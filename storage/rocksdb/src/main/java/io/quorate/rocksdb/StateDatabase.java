@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.Snapshot;
 import org.rocksdb.WriteOptions;
 
 /**
@@ -55,6 +57,7 @@ final class StateDatabase implements AutoCloseable {
   private final WriteOptions writeOptions;
   private final NativeResources natives;
   private final Set<RocksIterator> views = new HashSet<>(); // guarded by itself
+  private final Set<Snapshot> readers = ConcurrentHashMap.newKeySet();
   private final ReentrantReadWriteLock guard = new ReentrantReadWriteLock();
   private volatile boolean closing;
   private boolean closed;
@@ -310,6 +313,56 @@ final class StateDatabase implements AutoCloseable {
         });
   }
 
+  /** Reads the state as of one moment. Unlike a {@link View}, it uses the cache and the filters. */
+  final class Reader implements AutoCloseable {
+    private final Snapshot snapshot;
+    private final ReadOptions options;
+
+    private Reader(Snapshot snapshot) {
+      this.snapshot = snapshot;
+      options = new ReadOptions().setSnapshot(snapshot);
+    }
+
+    byte @Nullable [] get(byte[] key) {
+      return StateDatabase.this.<byte @Nullable []>runGuarded("read", () -> db.get(options, key));
+    }
+
+    void scan(byte[] from, RocksState.Visitor visitor) {
+      runGuarded(
+          "read",
+          () -> {
+            try (RocksIterator at = db.newIterator(options)) {
+              StateDatabase.this.scan(at, from, visitor);
+              return true;
+            }
+          });
+    }
+
+    @Override
+    public void close() {
+      guard.readLock().lock();
+      try {
+        if (readers.remove(snapshot)) {
+          db.releaseSnapshot(snapshot);
+        }
+        options.close();
+      } finally {
+        guard.readLock().unlock();
+      }
+    }
+  }
+
+  /** Creates a reader of the current state, which is cheap. */
+  Reader reader() {
+    return runGuarded(
+        "read",
+        () -> {
+          Snapshot snapshot = db.getSnapshot();
+          readers.add(snapshot);
+          return new Reader(snapshot);
+        });
+  }
+
   /** Waits for pending flushes. Returns false on timeout or if the database is closing. */
   private boolean awaitFlush() {
     for (int polls = 0; polls < POLLS_MAX && !closing; polls++) {
@@ -358,6 +411,8 @@ final class StateDatabase implements AutoCloseable {
           views.forEach(RocksIterator::close);
           views.clear();
         }
+        readers.forEach(db::releaseSnapshot);
+        readers.clear();
         natives.free();
       }
     } finally {

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.api.statemachine.QueryView;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.disk.files.DurableFiles;
@@ -74,6 +75,57 @@ final class RocksStateTest {
         bytes(from),
         (key, value) -> entries.add(new String(key, UTF_8) + "=" + new String(value, UTF_8)));
     return entries;
+  }
+
+  /** Answers a view of a query that does not use its context. */
+  private static String answer(QueryView view) {
+    try (view) {
+      return new String(view.answer(null), UTF_8);
+    }
+  }
+
+  @Test
+  void viewSeesTheStateAtItsCreation() {
+    put(state, "a", "1");
+    put(state, "b", "2");
+    put(other, "c", "3");
+    byte[] digest = state.digest();
+    QueryView view =
+        state.view(_ -> {
+          assertThat(state.digest()).isEqualTo(digest);
+          assertThat(state.get(bytes("a"))).isEqualTo(bytes("1"));
+          return bytes(entries(state) + " " + entries(other));
+        });
+
+    put(state, "a", "changed");
+    state.delete(bytes("b"));
+    put(other, "c", "changed");
+
+    assertThat(answer(view)).isEqualTo("[a=1, b=2] [c=changed]");
+    assertThat(entries(state)).containsExactly("a=changed");
+  }
+
+  @Test
+  void viewCannotWrite() {
+    QueryView view =
+        state.view(_ -> {
+          put(state, "a", "1");
+          return new byte[0];
+        });
+
+    assertThatThrownBy(() -> answer(view)).hasMessage("a query must not change the state");
+    assertThat(entries(state)).isEmpty();
+  }
+
+  @Test
+  void viewFailsAfterARestoreOrClose() throws IOException {
+    QueryView beforeRestore = state.view(_ -> state.get(bytes("a")));
+    state.restore(new ByteArrayInputStream(toBytes(other.capture())));
+    QueryView beforeClose = state.view(_ -> bytes(entries(state).toString()));
+    state.close();
+
+    assertThatThrownBy(() -> answer(beforeRestore)).hasRootCauseInstanceOf(StorageFault.class);
+    assertThatThrownBy(() -> answer(beforeClose)).hasRootCauseInstanceOf(StorageFault.class);
   }
 
   static byte[] toBytes(SnapshotSource source) throws IOException {

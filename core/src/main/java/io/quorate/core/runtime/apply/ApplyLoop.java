@@ -44,6 +44,7 @@ public final class ApplyLoop implements Actor {
       SharedState shared,
       ApplyHealthChecker health,
       SnapshotWriter writer,
+      QueryWorker.Starter queryWorkers,
       Supplier<RoleChange> role,
       Runnable onSealed,
       Runnable onEffects) {
@@ -52,7 +53,7 @@ public final class ApplyLoop implements Actor {
     snapshots = new SnapshotManager(shared, writer, health.verifier(), onSealed);
     applier = new EntryApplier(shared, health, replies, snapshots, onEffects);
     backlog = new CommittedEntryProcessor(shared, health, applier);
-    reads = new QueryExecutor(shared, replies);
+    reads = new QueryExecutor(shared, replies, queryWorkers);
     watchers =
         new WatchRequestQueue(
             shared.applier.events(),

@@ -21,6 +21,13 @@ final class LazyQueryContext implements QueryContext {
     return this;
   }
 
+  /** Returns a copy that another thread can use after the state has changed. */
+  QueryContext freeze() {
+    return new Frozen(index(), timeNanos(), version());
+  }
+
+  private record Frozen(long index, long timeNanos, int version) implements QueryContext {}
+
   @Override
   public long index() {
     return shared.applier.appliedIndex();

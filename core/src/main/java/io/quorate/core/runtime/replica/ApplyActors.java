@@ -12,6 +12,7 @@ import io.quorate.core.protocol.ServingState;
 import io.quorate.core.runtime.apply.ApplyHealthChecker;
 import io.quorate.core.runtime.apply.ApplyLoop;
 import io.quorate.core.runtime.apply.ApplyWatchdog;
+import io.quorate.core.runtime.apply.QueryWorker;
 import io.quorate.core.runtime.apply.ResultHashFile;
 import io.quorate.core.runtime.apply.ResultVerifier;
 import io.quorate.core.runtime.apply.SnapshotWatchdog;
@@ -58,7 +59,11 @@ final class ApplyActors {
     });
     health = new ApplyHealthChecker(shared.applier, verifier, watchdog, role, shared.metrics);
     snapshotWriter = new SnapshotWriter(shared, leases, verifier, this::onSnapshotSaved);
-    loop = new ApplyLoop(shared, health, snapshotWriter, role, generation.onChange(), onEffects);
+    QueryWorker.Starter queryWorkers =
+        (worker, hangs) -> actors.startAbandonable("query", worker, hangs);
+    loop =
+        new ApplyLoop(
+            shared, health, snapshotWriter, queryWorkers, role, generation.onChange(), onEffects);
     verifier
         .hasher()
         .start(

@@ -69,7 +69,8 @@ final class ReplicaActors {
    */
   boolean close(
       ActorHost.Handle applyLoop, Applier applier, ApplyWatchdog watchdog, Duration applyTimeout) {
-    for (int i = handles.size() - 1; i >= 0; i--) {
+    int started = handles.size();
+    for (int i = started - 1; i >= 0; i--) {
       if (!handles.get(i).equals(applyLoop)) {
         close(handles.get(i));
       }
@@ -84,13 +85,15 @@ final class ReplicaActors {
       call = applier.currentCallId();
       timeout = applyTimeout;
     }
+    // The last turn of the apply loop may have started workers for queries.
+    handles.stream().skip(started).forEach(this::close);
     return true;
   }
 
   private void close(ActorHost.Handle handle) {
     while (!handle.close(POLL)) {
       if (abandonable.getOrDefault(handle, () -> false).getAsBoolean()) {
-        LOG.warn("closing the replica while a snapshot hangs");
+        LOG.warn("closing the replica while a snapshot or a query hangs");
         return;
       }
     }

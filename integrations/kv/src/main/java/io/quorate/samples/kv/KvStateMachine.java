@@ -5,6 +5,7 @@ package io.quorate.samples.kv;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.Codec;
 import io.quorate.api.statemachine.QueryContext;
+import io.quorate.api.statemachine.QueryView;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.TypedStateMachine;
 import io.quorate.samples.kv.KvResult.Change;
@@ -45,6 +46,9 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
    * load is evicted.
    */
   static final int LOADS_MAX = 1000;
+
+  /** The limit from which a scan can take longer than handing it to another thread. */
+  private static final int LONG_SCAN_ITEMS = 100;
 
   /** A value and the revision that set it. */
   record VersionedValue(String value, long revision) {}
@@ -210,6 +214,19 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
   @Override
   public KvResult queryTyped(KvQuery query, QueryContext context) {
     return answer(query, Math.max(revision, context.index()));
+  }
+
+  /**
+   * Moves a long scan off the apply thread. Its page refers to immutable keys and values, so only
+   * their encoding, which takes most of the time, is left to do.
+   */
+  @Override
+  public @Nullable QueryView queryView(byte[] query) {
+    if (KvQuery.decode(query) instanceof KvQuery.Scan scan && scan.limit() >= LONG_SCAN_ITEMS) {
+      KvResult page = scan(scan);
+      return _ -> RESULTS.encode(page);
+    }
+    return null;
   }
 
   private KvResult answer(KvQuery query, long index) {

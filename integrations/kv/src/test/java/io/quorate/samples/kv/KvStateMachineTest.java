@@ -60,6 +60,21 @@ class KvStateMachineTest {
   }
 
   @Test
+  void onlyALongScanGetsAViewAndLaterChangesDoNotAffectIt() {
+    apply(new Put("a", "1"));
+    KvQuery scan = new KvQuery.Scan("", "", 100);
+    KvResult before = ask(scan);
+
+    try (var view = store.queryView(KvQuery.encode(scan))) {
+      apply(new Put("a", "2"));
+      apply(new Put("b", "3"));
+      assertThat(KvResult.decode(view.answer(null))).isEqualTo(before);
+    }
+    assertThat(store.queryView(KvQuery.encode(new KvQuery.Scan("", "", 99)))).isNull();
+    assertThat(store.queryView(KvQuery.encode(new KvQuery.Get("a")))).isNull();
+  }
+
+  @Test
   void putReportsWhetherKeyExisted() {
     assertThat(apply(new Put("a", "1"))).isEqualTo(new Written(1, false));
     assertThat(apply(new Put("a", "2"))).isEqualTo(new Written(2, true));

@@ -3,8 +3,10 @@
 package io.quorate.it.testkit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.api.statemachine.QueryView;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.Replay;
 import io.quorate.rocksdb.RocksState;
@@ -18,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,6 +34,7 @@ final class RocksStateFaultRecoveryTest {
   @TempDir private Path tempDir;
 
   private final List<AppendMachine> opened = new ArrayList<>();
+  private int answersFromViews;
 
   /** Appends the second byte of each command to the value whose key is the first byte. */
   private final class AppendMachine implements RocksStateMachine {
@@ -61,6 +65,17 @@ final class RocksStateFaultRecoveryTest {
     public byte[] query(byte[] key) {
       byte[] text = state.get(key);
       return text == null ? new byte[0] : text;
+    }
+
+    @Override
+    public @Nullable QueryView queryView(byte[] key) {
+      if (key[0] == 'a') {
+        return null;
+      }
+      return state.view(_ -> {
+        answersFromViews++;
+        return query(key);
+      });
     }
   }
 
@@ -97,5 +112,7 @@ final class RocksStateFaultRecoveryTest {
         .time(Duration.ofSeconds(5))
         .seeds(1, 2)
         .assertPasses();
+
+    assertThat(answersFromViews).isPositive();
   }
 }

@@ -5,6 +5,7 @@ package io.quorate.sim.machine;
 import io.quorate.api.NodeId;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.QueryContext;
+import io.quorate.api.statemachine.QueryView;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.StateMachineWrapper;
@@ -174,7 +175,30 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
     if (tree.allowsBranches()) {
       return queryAndRecord(query, context);
     }
-    byte[] answer = machine.query(query, context);
+    return withContext(machine.query(query, context), context);
+  }
+
+  /** Passes a view on, so that its answer is checked against the state at its index. */
+  @Override
+  public @Nullable QueryView queryView(byte[] query) {
+    QueryView view = tree.allowsBranches() ? null : machine.queryView(query);
+    if (view == null) {
+      return null;
+    }
+    return new QueryView() {
+      @Override
+      public byte[] answer(QueryContext context) {
+        return withContext(view.answer(context), context);
+      }
+
+      @Override
+      public void close() {
+        view.close();
+      }
+    };
+  }
+
+  private static byte[] withContext(byte[] answer, QueryContext context) {
     return ByteBuffer.allocate(2 * Long.BYTES + Integer.BYTES + answer.length)
         .putLong(context.index())
         .putLong(context.timeNanos())
