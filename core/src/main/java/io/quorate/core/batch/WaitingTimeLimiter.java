@@ -42,6 +42,7 @@ public final class WaitingTimeLimiter {
   private long lastCommitNanos;
   private volatile long commitNanos;
   private long refusals;
+  private long refusedWaitNanos;
   private long overloadedUntilNanos = Long.MIN_VALUE;
 
   public WaitingTimeLimiter(Batcher batcher, LongSupplier monotonicNanos) {
@@ -110,6 +111,7 @@ public final class WaitingTimeLimiter {
       return true;
     }
     refusals++;
+    refusedWaitNanos = waitNanos;
     overloadedUntilNanos = now + REPORT_NANOS;
     return false;
   }
@@ -128,7 +130,7 @@ public final class WaitingTimeLimiter {
     return !hasRefusedRecently()
         ? "ok"
         : "overloaded: calls wait "
-            + commandWaitNanos() / 1_000_000
+            + refusedWaitNanos / 1_000_000
             + " ms, and clients are being slowed down";
   }
 

@@ -178,8 +178,8 @@ public final class RocksState implements AutoCloseable {
    * }</pre>
    *
    * @param query computes the answer. On its thread, {@link #get}, {@link #scan} and {@link
-   *     #digest} see the state as it is now, and writes fail. Anything else that it uses must be
-   *     thread-safe, as the default codecs are
+   *     #digest} see the state as it is now, and writes fail. It must not use this state from other
+   *     threads, as in a parallel stream, and must not read fields that commands change
    */
   public QueryView view(Function<QueryContext, byte[]> query) {
     return new StateView(query);

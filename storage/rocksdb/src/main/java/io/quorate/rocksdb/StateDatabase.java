@@ -299,10 +299,7 @@ final class StateDatabase implements AutoCloseable {
           View view;
           try (ReadOptions read = new ReadOptions()) {
             read.setFillCache(false).setReadaheadSize(READ_AHEAD_BYTES);
-            view = new View(db.newIterator(read));
-          }
-          synchronized (views) {
-            views.add(view.all);
+            view = register(db.newIterator(read));
           }
           if (flush) {
             try (FlushOptions begin = new FlushOptions()) {
@@ -311,6 +308,14 @@ final class StateDatabase implements AutoCloseable {
           }
           return view;
         });
+  }
+
+  /** Wraps an iterator, so that closing the database frees it too. */
+  private View register(RocksIterator iterator) {
+    synchronized (views) {
+      views.add(iterator);
+    }
+    return new View(iterator);
   }
 
   /** Reads the state as of one moment. Unlike a {@link View}, it uses the cache and the filters. */
@@ -324,18 +329,37 @@ final class StateDatabase implements AutoCloseable {
     }
 
     byte @Nullable [] get(byte[] key) {
-      return StateDatabase.this.<byte @Nullable []>runGuarded("read", () -> db.get(options, key));
+      return this.<byte @Nullable []>read(() -> db.get(options, key));
     }
 
+    /** Holds no lock while the visitor runs, so that one that blocks cannot delay a restore. */
     void scan(byte[] from, RocksState.Visitor visitor) {
-      runGuarded(
-          "read",
-          () -> {
-            try (RocksIterator at = db.newIterator(options)) {
-              StateDatabase.this.scan(at, from, visitor);
-              return true;
-            }
-          });
+      try (View view = read(() -> register(db.newIterator(options)))) {
+        RocksIterator at = view.all;
+        Entry entry = this.<@Nullable Entry>read(() -> entryAfter(at, () -> at.seek(from)));
+        while (entry != null && visitor.visit(entry.key, entry.value)) {
+          entry = this.<@Nullable Entry>read(() -> entryAfter(at, at::next));
+        }
+      }
+    }
+
+    private record Entry(byte[] key, byte[] value) {}
+
+    private static @Nullable Entry entryAfter(RocksIterator at, Runnable move)
+        throws RocksDBException {
+      move.run();
+      if (at.isValid()) {
+        return new Entry(at.key(), at.value());
+      }
+      at.status();
+      return null;
+    }
+
+    private <T extends @Nullable Object> T read(RocksOperation<T> call) {
+      if (!options.isOwningHandle()) {
+        throw new IllegalStateException("the view is closed");
+      }
+      return runGuarded("read", call);
     }
 
     @Override

@@ -4,6 +4,7 @@ package io.quorate.rocksdb;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.statemachine.QueryView;
@@ -103,6 +104,32 @@ final class RocksStateTest {
 
     assertThat(answer(view)).isEqualTo("[a=1, b=2] [c=changed]");
     assertThat(entries(state)).containsExactly("a=changed");
+  }
+
+  @Test
+  void visitorOfAViewDoesNotBlockARestore() throws IOException {
+    put(state, "a", "1");
+    var snapshot = new ByteArrayInputStream(toBytes(other.capture()));
+    QueryView view =
+        state.view(_ -> {
+          state.scan(
+              bytes(""),
+              (_, _) -> {
+                assertThatCode(() -> state.restore(snapshot)).doesNotThrowAnyException();
+                return true;
+              });
+          return new byte[0];
+        });
+
+    assertThatThrownBy(() -> answer(view)).hasRootCauseInstanceOf(StorageFault.class);
+  }
+
+  @Test
+  void closedViewDoesNotRead() {
+    QueryView view = state.view(_ -> state.get(bytes("a")));
+    view.close();
+
+    assertThatThrownBy(() -> answer(view)).hasMessage("the view is closed");
   }
 
   @Test

@@ -52,8 +52,8 @@ public final class ApplyLoop implements Actor {
     replies = new ReplyBuffer(shared);
     snapshots = new SnapshotManager(shared, writer, health.verifier(), onSealed);
     applier = new EntryApplier(shared, health, replies, snapshots, onEffects);
-    backlog = new CommittedEntryProcessor(shared, health, applier);
-    reads = new QueryExecutor(shared, replies, queryWorkers);
+    reads = new QueryExecutor(shared, replies, queryWorkers, health.watchdog());
+    backlog = new CommittedEntryProcessor(shared, health, applier, reads);
     watchers =
         new WatchRequestQueue(
             shared.applier.events(),

@@ -29,6 +29,7 @@ public final class ApplyWatchdog {
   private volatile @Nullable Entry entry;
   private volatile @Nullable Stall stall;
   private volatile @Nullable SnapshotWatchdog snapshots;
+  private volatile @Nullable String viewStall;
 
   // Confined to the replica's loop.
   private long sampleNanos = Long.MIN_VALUE;
@@ -61,7 +62,13 @@ public final class ApplyWatchdog {
       return known.reason;
     }
     SnapshotWatchdog other = snapshots;
-    return other == null ? null : other.blockingStallReason();
+    String snapshotStall = other == null ? null : other.blockingStallReason();
+    return snapshotStall == null ? viewStall : snapshotStall;
+  }
+
+  /** Sets the reason why no query with a view can run, or clears it. */
+  void setViewStall(@Nullable String reason) {
+    viewStall = reason;
   }
 
   /** Makes {@link #stallReason} also report a capture or a restore that hangs. */

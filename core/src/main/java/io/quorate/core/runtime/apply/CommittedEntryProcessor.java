@@ -37,6 +37,7 @@ final class CommittedEntryProcessor {
   private final SharedState shared;
   private final ApplyHealthChecker healthChecker;
   private final EntryApplier applier;
+  private final QueryExecutor queries;
   private final ArrayDeque<Task> deferred = new ArrayDeque<>();
   private Task.@Nullable Range range;
   private int rangeDone;
@@ -59,7 +60,11 @@ final class CommittedEntryProcessor {
   private long snapshotDueNanos = Long.MAX_VALUE;
 
   CommittedEntryProcessor(
-      SharedState shared, ApplyHealthChecker healthChecker, EntryApplier applier) {
+      SharedState shared,
+      ApplyHealthChecker healthChecker,
+      EntryApplier applier,
+      QueryExecutor queries) {
+    this.queries = queries;
     this.shared = shared;
     this.healthChecker = healthChecker;
     this.applier = applier;
@@ -111,6 +116,9 @@ final class CommittedEntryProcessor {
           shared.tasks.limiter().commandTime().record(apply.entry().count(), lapNanos());
           shared.tasks.onApplied(apply.entry().sizeBytes());
           entries++;
+          if (queries.hasFinishedQuery()) {
+            return true;
+          }
         }
         case Task.Range next -> {
           range = next;

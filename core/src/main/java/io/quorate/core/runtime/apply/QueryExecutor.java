@@ -39,6 +39,7 @@ public final class QueryExecutor {
   private final ArrayDeque<PendingRead> waiting = new ArrayDeque<>();
   private final SlowReaderQueue<PendingRead> slowReaders;
   private long slowReadersDueNanos = Long.MAX_VALUE;
+  private long workersDueNanos = Long.MAX_VALUE;
   private final QueryWorkers<PendingRead> workers;
 
   /** These reads have no view yet, because an open view keeps old state in memory. */
@@ -47,8 +48,12 @@ public final class QueryExecutor {
   /** The end of one query counts as the start of the next, which saves a reading of the clock. */
   private long recentNanos;
 
-  QueryExecutor(SharedState shared, ReplyBuffer replies, QueryWorker.Starter starter) {
-    this.workers = new QueryWorkers<>(shared, starter);
+  QueryExecutor(
+      SharedState shared,
+      ReplyBuffer replies,
+      QueryWorker.Starter starter,
+      ApplyWatchdog watchdog) {
+    this.workers = new QueryWorkers<>(shared, starter, watchdog);
     this.shared = shared;
     this.replies = replies;
     this.time = new LazyQueryContext(shared);
@@ -91,6 +96,12 @@ public final class QueryExecutor {
     serveWaitingForWorker();
     serveCaughtUp(now);
     slowReadersDueNanos = slowReaders.turn(now.monotonicNanos());
+    workersDueNanos = workers.detectHangs(now.monotonicNanos());
+  }
+
+  /** Returns true if a worker has an answer, and cannot continue before the next turn. */
+  boolean hasFinishedQuery() {
+    return workers.hasOutcome();
   }
 
   private void finish(QueryWorkers.Finished<PendingRead> finished) {
@@ -146,7 +157,8 @@ public final class QueryExecutor {
   /** Returns the time at which the waiting reads must be checked again. */
   long deadlineNanos() {
     return Math.min(
-        slowReadersDueNanos, Math.min(deadlineNanos(waiting), deadlineNanos(waitingForWorker)));
+        Math.min(slowReadersDueNanos, workersDueNanos),
+        Math.min(deadlineNanos(waiting), deadlineNanos(waitingForWorker)));
   }
 
   private static long deadlineNanos(ArrayDeque<PendingRead> reads) {

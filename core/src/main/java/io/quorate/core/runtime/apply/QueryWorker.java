@@ -40,6 +40,7 @@ public final class QueryWorker implements Actor {
 
   private final AtomicReference<@Nullable Outcome> outcome = new AtomicReference<>();
   private volatile long startedNanos;
+  private volatile @Nullable Thread thread;
 
   QueryWorker(Starter starter, Clock clock, Duration hangsAfter, Runnable onOutcome) {
     this.clock = clock;
@@ -68,6 +69,16 @@ public final class QueryWorker implements Actor {
     return outcome.getAndSet(null);
   }
 
+  boolean hasOutcome() {
+    return outcome.get() != null;
+  }
+
+  /** Returns the stack of the running query, for a log message. */
+  String stack() {
+    Thread running = thread;
+    return running == null ? "" : ApplyWatchdog.format(running.getStackTrace());
+  }
+
   @Override
   public Workload workload() {
     return Workload.SLOW;
@@ -77,6 +88,7 @@ public final class QueryWorker implements Actor {
   public long turn(Now now) {
     Job job = next.getAndSet(null);
     if (job != null) {
+      thread = Thread.currentThread();
       byte[] answer = null;
       Refusal refusal = null;
       try {
@@ -84,6 +96,7 @@ public final class QueryWorker implements Actor {
       } catch (QueryFailedException e) {
         refusal = e.refusal();
       }
+      thread = null;
       outcome.set(new Outcome(answer, refusal, clock.monotonicNanos() - now.monotonicNanos()));
       onOutcome.run();
     }

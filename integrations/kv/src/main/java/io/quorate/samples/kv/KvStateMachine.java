@@ -47,7 +47,7 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
    */
   static final int LOADS_MAX = 1000;
 
-  /** The limit from which a scan can take longer than handing it to another thread. */
+  /** The page size from which encoding takes longer than passing it to another thread. */
   private static final int LONG_SCAN_ITEMS = 100;
 
   /** A value and the revision that set it. */
@@ -223,8 +223,8 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
   @Override
   public @Nullable QueryView queryView(byte[] query) {
     if (KvQuery.decode(query) instanceof KvQuery.Scan scan && scan.limit() >= LONG_SCAN_ITEMS) {
-      KvResult page = scan(scan);
-      return _ -> RESULTS.encode(page);
+      KvResult.Page page = scan(scan);
+      return page.items().size() < LONG_SCAN_ITEMS ? null : _ -> RESULTS.encode(page);
     }
     return null;
   }
@@ -254,7 +254,7 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
         : Optional.of(new Item(key, found.value(), found.revision()));
   }
 
-  private KvResult scan(KvQuery.Scan scan) {
+  private KvResult.Page scan(KvQuery.Scan scan) {
     int limit = Math.clamp(scan.limit(), 1, ANSWER_ITEMS_MAX);
     List<Item> found = new ArrayList<>();
     long characters = 0;

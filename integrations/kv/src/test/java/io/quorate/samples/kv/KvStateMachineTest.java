@@ -61,16 +61,18 @@ class KvStateMachineTest {
 
   @Test
   void onlyALongScanGetsAViewAndLaterChangesDoNotAffectIt() {
-    apply(new Put("a", "1"));
-    KvQuery scan = new KvQuery.Scan("", "", 100);
+    for (int i = 0; i < 100; i++) {
+      apply(new Put("a" + i, "1"));
+    }
+    KvQuery scan = new KvQuery.Scan("", "", 1000);
     KvResult before = ask(scan);
 
     try (var view = store.queryView(KvQuery.encode(scan))) {
-      apply(new Put("a", "2"));
+      apply(new Put("a1", "2"));
       apply(new Put("b", "3"));
       assertThat(KvResult.decode(view.answer(null))).isEqualTo(before);
     }
-    assertThat(store.queryView(KvQuery.encode(new KvQuery.Scan("", "", 99)))).isNull();
+    assertThat(store.queryView(KvQuery.encode(new KvQuery.Scan("b", "", 1000)))).isNull();
     assertThat(store.queryView(KvQuery.encode(new KvQuery.Get("a")))).isNull();
   }
 

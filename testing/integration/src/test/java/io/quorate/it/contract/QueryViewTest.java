@@ -40,6 +40,7 @@ final class QueryViewTest {
   private final AtomicInteger openViews = new AtomicInteger();
   private volatile Runnable duringAnswer = released::join;
   private volatile Runnable duringQuery = () -> {};
+  private String applyTimeout = "90 s";
   private LocalCluster group;
   private QuorateNode node;
 
@@ -96,7 +97,7 @@ final class QueryViewTest {
 
   private void start(String backend) {
     group = new LocalCluster(directory, backend, 1, Register::new);
-    group.set("state-machine.apply-timeout", "2 s");
+    group.set("state-machine.apply-timeout", applyTimeout);
     node = group.start("n1");
     write("old");
   }
@@ -184,7 +185,23 @@ final class QueryViewTest {
   }
 
   @Test
+  void replicaIsSuspendedOnlyWhileAllViewsHang() {
+    applyTimeout = "2 s";
+    start("raft");
+    var _ = Stream.generate(() -> read("slow")).limit(4).toList();
+
+    Await.until("the replica is suspended", () -> !node.isReady());
+    assertThat(node.status().health()).contains("all threads for query views");
+    released.complete(null);
+
+    Await.until("the replica serves again", node::isReady);
+    write("new");
+    assertThat(Await.value(read("slow"))).isEqualTo("new");
+  }
+
+  @Test
   void replicaClosesWhileAViewHangs() {
+    applyTimeout = "2 s";
     start("raft");
     CompletableFuture<String> slow = read("slow");
     Await.until("the view is answering", () -> answering.get() == 1);
