@@ -62,11 +62,12 @@ final class CrossJvmAuditTest {
         }
         case "event" -> context.publish(new byte[] {(byte) first});
         case "state" -> total = first;
-        default -> {
+        case "exception" -> {
           if (context.random().nextBoolean()) {
             throw new IllegalArgumentException("must be one of " + pair);
           }
         }
+        default -> {}
       }
       return new Total(idiom.length());
     }
