@@ -160,10 +160,10 @@ class BrowserTest {
     page.seek(670);
     assertThat(page.text("[data-target=n4].up")).contains("learner");
     page.navigateTo("#lesson=joint&step=1");
-    assertThat(page.text("[data-target=n4]")).contains("follower", "voters 1,2,3 & 1,2,4");
+    assertThat(page.text("[data-target=n4]")).contains("follower", "voters 1,2,3 & 1,3,4");
     page.navigateTo("#lesson=joint&step=5");
-    page.click("[data-target=n3]");
-    assertThat(page.text("[data-target=n3]")).contains("removed");
+    page.click("[data-target=n2]");
+    assertThat(page.text("[data-target=n2]")).contains("removed");
     assertThat(page.count("#menu[hidden]")).isOne();
   }
 
