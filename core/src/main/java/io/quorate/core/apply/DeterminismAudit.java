@@ -5,6 +5,7 @@ package io.quorate.core.apply;
 import io.quorate.api.effect.Effect;
 import io.quorate.api.error.CommandRejected;
 import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.api.statemachine.QueryView;
 import io.quorate.api.statemachine.StateMachine;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -111,6 +112,11 @@ public final class DeterminismAudit implements StateMachineWrapper {
   @Override
   public byte[] apply(byte[] command, ApplyContext context) {
     return audit((machine, replayed) -> machine.apply(command.clone(), replayed), context);
+  }
+
+  @Override
+  public @Nullable QueryView queryView(byte[] query) {
+    return audited.queryView(query);
   }
 
   /** A call that changes the state. */
