@@ -163,7 +163,7 @@ final class ClientMutantsTest implements MutantSuite {
             .replace(QueryExecutor.class, "slowReaders.mustWait(call.sink())", "false")
             .failsTest(RaftScenariosTest.class, "readsWaitForTheirConnection", "backed up"),
         named("run expired reads")
-            .replace(QueryExecutor.class, "if (isExpired(call))", "if (false)")
+            .replace(QueryExecutor.class, "recentNanos - call.deadlineNanos() > 0", "false")
             .failsTest(RaftScenariosTest.class, "expiredReadsDoNotRun", "expired reads"));
   }
 
