@@ -35,6 +35,7 @@ class WitnessCoverageTest {
           "TypedStateMachine",
           "RocksStateMachine",
           "SnapshotSource",
+          "QueryView",
           "Visitor",
           "Decoder",
           // Effect handlers, queries, clients and Quorate itself use these.
@@ -79,7 +80,7 @@ class WitnessCoverageTest {
             .map(method -> method.getFullName())
             .filter(name ->
                 !name.matches(
-                    ".*\\.(equals|hashCode|toString|RocksState.open|SeededRandom.of)\\(.*"))
+                    ".*\\.(equals|hashCode|toString|RocksState.(open|view)|SeededRandom.of)\\(.*"))
             .map(
                 name -> name.replace(SeededRandom.class.getName(), RandomGenerator.class.getName()))
             .toList();
