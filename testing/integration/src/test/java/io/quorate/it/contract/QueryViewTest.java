@@ -190,8 +190,9 @@ final class QueryViewTest {
     start("raft");
     var _ = Stream.generate(() -> read("slow")).limit(4).toList();
 
-    Await.until("the replica is suspended", () -> !node.isReady());
-    assertThat(node.status().health()).contains("all threads for query views");
+    Await.untilAsserted(
+        () -> assertThat(node.status().health()).contains("all threads for query views"));
+    assertThat(node.isReady()).isFalse();
     released.complete(null);
 
     Await.until("the replica serves again", node::isReady);
