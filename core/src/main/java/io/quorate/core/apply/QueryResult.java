@@ -2,7 +2,7 @@
 
 package io.quorate.core.apply;
 
-/** What a state machine returns for a query: the answer, or a view that can compute it. */
+/** The result of a query: either the answer, or a view that can compute it. */
 public sealed interface QueryResult permits QueryResult.Answer, DetachedQuery {
   /** An answer, which the receiver owns. */
   record Answer(byte[] bytes) implements QueryResult {}
