@@ -34,7 +34,9 @@ public final class ReopenableFile implements AutoCloseable {
     long run(FileChannel channel) throws IOException;
   }
 
-  private static final int PAGE_BYTES = 4096;
+  /** The size up to which a write that starts at a page boundary is usually one system call. */
+  public static final int SINGLE_WRITE_BYTES_MAX = TransferBuffers.DIRECT_BYTES;
+
   private static final int OPEN_FILES_BUDGET = 2048;
   private static final AtomicInteger OPEN_FILES = new AtomicInteger();
 
@@ -116,7 +118,7 @@ public final class ReopenableFile implements AutoCloseable {
       FileChannel open, long position, List<ByteBuffer> parts, ByteBuffer buffer)
       throws IOException {
     // Split at page boundaries, because the kernel must read a page that is written only in part.
-    buffer.limit(buffer.capacity() - (int) (position % PAGE_BYTES));
+    buffer.limit(buffer.capacity() - (int) (position % TransferBuffers.PAGE_BYTES));
     long at = position;
     for (ByteBuffer part : parts) {
       while (part.remaining() > buffer.remaining()) {
@@ -221,7 +223,7 @@ public final class ReopenableFile implements AutoCloseable {
   }
 
   @Override
-  public synchronized void close() throws IOException {
+  public synchronized void close() {
     closed = true;
     markIdle();
   }

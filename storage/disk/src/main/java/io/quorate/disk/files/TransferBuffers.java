@@ -11,7 +11,8 @@ import java.util.Deque;
  * would otherwise copy each array into a direct buffer of the same size, and keep one per thread.
  */
 final class TransferBuffers {
-  private static final int DIRECT_BYTES = 128 << 10;
+  static final int PAGE_BYTES = 4096;
+  static final int DIRECT_BYTES = 128 << 10;
   private static final int DIRECT_BUFFERS = 16;
   private static final int HEAP_BYTES = 16 << 10;
 
@@ -20,7 +21,9 @@ final class TransferBuffers {
 
   static {
     // A later allocation would happen under load, when it is most likely to fail.
-    ByteBuffer all = ByteBuffer.allocateDirect(DIRECT_BUFFERS * DIRECT_BYTES);
+    ByteBuffer all =
+        ByteBuffer.allocateDirect(DIRECT_BUFFERS * DIRECT_BYTES + PAGE_BYTES)
+            .alignedSlice(PAGE_BYTES); // Direct I/O requires the alignment.
     for (int i = 0; i < DIRECT_BUFFERS; i++) {
       FREE.push(all.slice(i * DIRECT_BYTES, DIRECT_BYTES));
     }

@@ -10,12 +10,16 @@ import java.nio.channels.FileChannel;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
 
 /** One file of the log. Reads and writes are positional and may run concurrently. */
 final class Segment implements AutoCloseable {
+  private static final @Nullable OpenOption DIRECT = findDirectOption();
+
   private final Path path;
   private final long incarnation;
   private final ReopenableFile file;
+  private final ChannelOpener opener;
 
   /**
    * The highest slot for which this segment may hold live data. Guarded by the {@link SegmentIndex}
@@ -29,10 +33,11 @@ final class Segment implements AutoCloseable {
    */
   int readers;
 
-  private Segment(Path path, long incarnation, ReopenableFile file) {
+  private Segment(Path path, long incarnation, ReopenableFile file, ChannelOpener opener) {
     this.path = path;
     this.incarnation = incarnation;
     this.file = file;
+    this.opener = opener;
   }
 
   /** Opens file channels. Tests replace it to simulate a disk that loses writes. */
@@ -47,7 +52,44 @@ final class Segment implements AutoCloseable {
             readOnly
                 ? opener.open(path, StandardOpenOption.READ)
                 : opener.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
-    return new Segment(path, incarnation, new ReopenableFile(path, channels));
+    return new Segment(path, incarnation, new ReopenableFile(path, channels), opener);
+  }
+
+  /**
+   * Uses reflection, because the option is in {@code jdk.unsupported}, which a runtime may lack.
+   */
+  private static @Nullable OpenOption findDirectOption() {
+    try {
+      return (OpenOption)
+          Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null);
+    } catch (ReflectiveOperationException e) {
+      return null;
+    }
+  }
+
+  /**
+   * Opens the file a second time, for direct I/O in whole pages. Returns null if that fails, as on
+   * a file system that has no direct I/O, or whose blocks are larger than a page.
+   */
+  @Nullable ReopenableFile openDirect() {
+    OpenOption option = DIRECT;
+    if (option == null) {
+      return null;
+    }
+    ReopenableFile direct = null;
+    try {
+      direct =
+          new ReopenableFile(
+              path,
+              () -> opener.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE, option));
+      direct.read(0, new byte[WriteGroupHeader.PAGE_BYTES]); // Only I/O checks the alignment.
+      return direct;
+    } catch (IOException | UnsupportedOperationException e) {
+      if (direct != null) {
+        direct.close();
+      }
+      return null;
+    }
   }
 
   ReopenableFile file() {

@@ -55,6 +55,7 @@ public final class SegmentFiles implements LogFiles {
   private volatile long number;
   private long syncedNumber;
   private @Nullable Segment active;
+  private @Nullable SegmentAppender appender; // Null until the active segment is first written.
   private long position;
   private boolean broken;
   private boolean closed;
@@ -380,9 +381,6 @@ public final class SegmentFiles implements LogFiles {
 
   private long write(SegmentWriteBatch group) throws IOException {
     Segment segment = active;
-    if (segment != null) {
-      segment.file().keepOpen();
-    }
     int groupBytes = group.groupBytes(recordsOf(group));
     position = WriteGroupHeader.startOffset(position, groupBytes);
     if (segment == null || position + groupBytes > segment.size()) {
@@ -395,10 +393,10 @@ public final class SegmentFiles implements LogFiles {
         new WriteGroupHeader(
             segment.incarnation(), number + 1, (int) position, group, recordsOf(group));
 
-    segment.file().write(encode(block, group), position);
-    if (options.sync()) {
-      segment.force();
+    if (appender == null) {
+      appender = new SegmentAppender(segment, options.sync());
     }
+    appender.append(encode(block, group), position, block.groupBytes);
     index.apply(block, segment);
     number = block.number;
     position = block.end();
@@ -424,9 +422,17 @@ public final class SegmentFiles implements LogFiles {
   private Segment roll(SegmentWriteBatch group) throws IOException {
     Segment next = allocator.createSegment(group.groupBytes(allRecords(group)));
     index.add(next);
+    closeAppender();
     active = next;
     position = 0;
     return next;
+  }
+
+  private void closeAppender() {
+    if (appender != null) {
+      appender.close();
+      appender = null;
+    }
   }
 
   private static List<ByteBuffer> encode(WriteGroupHeader block, SegmentWriteBatch group) {
@@ -476,6 +482,9 @@ public final class SegmentFiles implements LogFiles {
   @Override
   public void releaseResources() {
     index.segments().forEach(segment -> segment.file().markIdle());
+    if (appender != null) {
+      appender.markIdle();
+    }
   }
 
   @Override
@@ -518,6 +527,7 @@ public final class SegmentFiles implements LogFiles {
       if (!closed) {
         closed = true;
         allocator.close();
+        closeAppender();
         closeAll(index.segments());
       }
     } finally {

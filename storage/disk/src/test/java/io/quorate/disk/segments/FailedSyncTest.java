@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.runtime.ProcessResources;
 import io.quorate.disk.files.DurableFiles;
+import io.quorate.disk.files.ReopenableFile;
 import io.quorate.sim.mutant.SourceMutant;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +19,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that all recovered entries are durable, even if a failed fsync left them only in the page
@@ -89,15 +92,18 @@ final class FailedSyncTest {
     }
   }
 
-  @Test
-  void acknowledgedEntriesSurviveRandomFailures() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void acknowledgedEntriesSurviveRandomFailures(boolean direct) throws IOException {
     for (int seed = 1; seed <= 10; seed++) {
       Random random = new Random(seed);
       try (TestLog log = new TestLog()) {
+        log.disk.allowsDirect = direct;
+        log.segmentBytes = random.nextBoolean() ? 64 << 10 : 1 << 20;
         log.open(true);
-        for (int step = 0; step < 25; step++) {
+        for (int step = 0; step < 40; step++) {
           int bytes = 1 + random.nextInt(random.nextBoolean() ? 200 : 12_000);
-          switch (random.nextInt(6)) {
+          switch (random.nextInt(10)) {
             case 0 -> {
               log.writeWithFailedSync(bytes);
               log.open(true);
@@ -110,11 +116,14 @@ final class FailedSyncTest {
               log.files.close();
               log.open(true);
             }
+            case 3 -> log.files.releaseResources();
+            case 4 -> log.write(bytes + ReopenableFile.SINGLE_WRITE_BYTES_MAX);
             default -> log.write(bytes);
           }
         }
         log.losePower();
         log.open(true);
+        assertThat(log.disk.directWrites > 0).as("uses direct I/O").isEqualTo(direct);
       }
     }
   }
@@ -127,6 +136,7 @@ final class FailedSyncTest {
     /** The encoded entries of all attempted writes, including failed ones, starting at slot 1. */
     final List<byte[]> written = new ArrayList<>();
 
+    long segmentBytes = 64 << 10;
     SegmentFiles files = SegmentFiles.open(directory, options(true), 0, disk);
     int acknowledged;
 
@@ -134,8 +144,8 @@ final class FailedSyncTest {
       files.close();
     }
 
-    private static SegmentOptions options(boolean sync) {
-      return new SegmentOptions(sync, 64 << 10, 1, ProcessResources.SHARED);
+    private SegmentOptions options(boolean sync) {
+      return new SegmentOptions(sync, segmentBytes, 1, ProcessResources.SHARED);
     }
 
     /** Reopens the log as after a restart, and treats all recovered entries as acknowledged. */

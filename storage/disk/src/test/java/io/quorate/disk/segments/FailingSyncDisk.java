@@ -12,6 +12,7 @@ import java.nio.channels.WritableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeSet;
@@ -37,6 +38,12 @@ final class FailingSyncDisk implements Segment.ChannelOpener {
   private final Map<Path, DurableFile> files = new HashMap<>();
   private int syncsToFail;
 
+  /** Whether files can be opened for direct I/O. */
+  boolean allowsDirect = true;
+
+  /** The number of writes with direct I/O, which the JDK refuses unless they are aligned. */
+  int directWrites;
+
   /** Fails the next {@code count} syncs that have dirty pages. */
   void failSyncs(int count) {
     syncsToFail = count;
@@ -58,17 +65,23 @@ final class FailingSyncDisk implements Segment.ChannelOpener {
    */
   @Override
   public FileChannel open(Path path, OpenOption... options) throws IOException {
+    boolean direct = Arrays.toString(options).contains("DIRECT");
+    if (direct && !allowsDirect) {
+      throw new IOException("Invalid argument");
+    }
     if (!files.containsKey(path)) {
       files.put(path, new DurableFile(Files.readAllBytes(path)));
     }
-    return new Channel(FileChannel.open(path, options), files.get(path));
+    return new Channel(FileChannel.open(path, options), files.get(path), direct);
   }
 
   private final class Channel extends FileChannel {
     private final FileChannel pageCache;
     private final DurableFile durable;
+    private final boolean direct;
 
-    Channel(FileChannel pageCache, DurableFile durable) {
+    Channel(FileChannel pageCache, DurableFile durable, boolean direct) {
+      this.direct = direct;
       this.pageCache = pageCache;
       this.durable = durable;
     }
@@ -76,6 +89,7 @@ final class FailingSyncDisk implements Segment.ChannelOpener {
     @Override
     public int write(ByteBuffer bytes, long position) throws IOException {
       int written = pageCache.write(bytes, position);
+      directWrites += direct ? 1 : 0;
       for (long at = position / PAGE_BYTES; at * PAGE_BYTES < position + written; at++) {
         durable.dirty.add((int) at);
       }
