@@ -34,9 +34,6 @@ public final class ReopenableFile implements AutoCloseable {
     long run(FileChannel channel) throws IOException;
   }
 
-  /** The size up to which a write that starts at a page boundary is usually one system call. */
-  public static final int SINGLE_WRITE_BYTES_MAX = TransferBuffers.DIRECT_BYTES;
-
   private static final int OPEN_FILES_BUDGET = 2048;
   private static final AtomicInteger OPEN_FILES = new AtomicInteger();
 
@@ -67,6 +64,27 @@ public final class ReopenableFile implements AutoCloseable {
    */
   public static boolean isOverBudget() {
     return OPEN_FILES.get() > OPEN_FILES_BUDGET;
+  }
+
+  /**
+   * Opens this file a second time, for {@link #tryWriteDirect}. Returns null if that fails, as on a
+   * file system that has no direct I/O, or whose blocks are larger than a page.
+   */
+  public @Nullable ReopenableFile openDirect(Opener directOpener) {
+    ReopenableFile direct = null;
+    try {
+      direct = new ReopenableFile(path, directOpener);
+      direct.use(open -> open.read(TransferBuffers.scratchPage(), 0)); // I/O checks the alignment.
+      if (Objects.equals(fileKey, direct.fileKey)) {
+        return direct;
+      }
+    } catch (IOException | UnsupportedOperationException e) {
+      // The caller uses this instance instead, which reports any real fault.
+    }
+    if (direct != null) {
+      direct.close();
+    }
+    return null;
   }
 
   /** Returns the size that the file had when it was first opened. */
@@ -109,6 +127,25 @@ public final class ReopenableFile implements AutoCloseable {
     ByteBuffer buffer = TransferBuffers.take();
     try {
       use(open -> write(open, position, parts, buffer));
+    } finally {
+      TransferBuffers.release(buffer);
+    }
+  }
+
+  /**
+   * Writes whole pages with one system call. Returns false and writes nothing if they do not fit
+   * into a free direct buffer. The JDK would leak native memory to align a heap buffer.
+   */
+  public boolean tryWriteDirect(List<ByteBuffer> parts, long position, long bytes)
+      throws IOException {
+    ByteBuffer buffer = TransferBuffers.take();
+    try {
+      if (!buffer.isDirect() || bytes > buffer.capacity()) {
+        return false;
+      }
+      keepOpen();
+      use(open -> write(open, position, parts, buffer));
+      return true;
     } finally {
       TransferBuffers.release(buffer);
     }

@@ -12,21 +12,24 @@ import java.util.Deque;
  */
 final class TransferBuffers {
   static final int PAGE_BYTES = 4096;
-  static final int DIRECT_BYTES = 128 << 10;
+  private static final int DIRECT_BYTES = 128 << 10;
   private static final int DIRECT_BUFFERS = 16;
   private static final int HEAP_BYTES = 16 << 10;
 
   /** A stack, so that the next buffer is likely to be in the processor's cache. */
   private static final Deque<ByteBuffer> FREE = new ArrayDeque<>();
 
+  private static final ByteBuffer SCRATCH_PAGE;
+
   static {
     // A later allocation would happen under load, when it is most likely to fail.
     ByteBuffer all =
-        ByteBuffer.allocateDirect(DIRECT_BUFFERS * DIRECT_BYTES + PAGE_BYTES)
+        ByteBuffer.allocateDirect(DIRECT_BUFFERS * DIRECT_BYTES + 2 * PAGE_BYTES)
             .alignedSlice(PAGE_BYTES); // Direct I/O requires the alignment.
     for (int i = 0; i < DIRECT_BUFFERS; i++) {
       FREE.push(all.slice(i * DIRECT_BYTES, DIRECT_BYTES));
     }
+    SCRATCH_PAGE = all.slice(DIRECT_BUFFERS * DIRECT_BYTES, PAGE_BYTES);
   }
 
   private TransferBuffers() {}
@@ -37,6 +40,11 @@ final class TransferBuffers {
    */
   static synchronized ByteBuffer take() {
     return FREE.isEmpty() ? ByteBuffer.allocate(HEAP_BYTES) : FREE.pop().clear();
+  }
+
+  /** Returns an aligned page for reads whose result is ignored. All callers share its memory. */
+  static ByteBuffer scratchPage() {
+    return SCRATCH_PAGE.duplicate();
   }
 
   static synchronized void release(ByteBuffer buffer) {

@@ -67,29 +67,13 @@ final class Segment implements AutoCloseable {
     }
   }
 
-  /**
-   * Opens the file a second time, for direct I/O in whole pages. Returns null if that fails, as on
-   * a file system that has no direct I/O, or whose blocks are larger than a page.
-   */
+  /** See {@link ReopenableFile#openDirect}. */
   @Nullable ReopenableFile openDirect() {
     OpenOption option = DIRECT;
-    if (option == null) {
-      return null;
-    }
-    ReopenableFile direct = null;
-    try {
-      direct =
-          new ReopenableFile(
-              path,
-              () -> opener.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE, option));
-      direct.read(0, new byte[WriteGroupHeader.PAGE_BYTES]); // Only I/O checks the alignment.
-      return direct;
-    } catch (IOException | UnsupportedOperationException e) {
-      if (direct != null) {
-        direct.close();
-      }
-      return null;
-    }
+    return option == null
+        ? null
+        : file.openDirect(
+            () -> opener.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE, option));
   }
 
   ReopenableFile file() {

@@ -50,13 +50,10 @@ final class SegmentAppender implements AutoCloseable {
     long firstPage = position - position % PAGE_BYTES;
     long end = position + groupBytes;
     long pagesEnd = Math.min(WriteGroupHeader.nextPage(end), segment.size());
-    boolean small = pagesEnd - firstPage <= ReopenableFile.SINGLE_WRITE_BYTES_MAX;
-    ReopenableFile file = direct != null && small ? direct : segment.file();
-    file.keepOpen();
     if (lastPage == null) {
       byte[] stored = new byte[PAGE_BYTES];
       if (position > firstPage) {
-        file.read(firstPage, stored);
+        segment.read(firstPage, stored);
       }
       lastPage = stored;
     }
@@ -65,9 +62,14 @@ final class SegmentAppender implements AutoCloseable {
     pages.add(ByteBuffer.wrap(lastPage, 0, (int) (position - firstPage)));
     group.forEach(part -> pages.add(part.duplicate()));
     pages.add(ZEROS.slice(0, (int) (pagesEnd - end)));
-    file.write(pages, firstPage);
-    if (sync) {
-      file.force();
+    if (direct != null && direct.tryWriteDirect(pages, firstPage, pagesEnd - firstPage)) {
+      direct.force();
+    } else {
+      segment.file().keepOpen();
+      segment.file().write(pages, firstPage);
+      if (sync) {
+        segment.force();
+      }
     }
     copyEnd(group, lastPage, (int) (end % PAGE_BYTES));
   }

@@ -9,11 +9,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.runtime.ProcessResources;
 import io.quorate.disk.files.DurableFiles;
-import io.quorate.disk.files.ReopenableFile;
 import io.quorate.sim.mutant.SourceMutant;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -117,7 +117,7 @@ final class FailedSyncTest {
               log.open(true);
             }
             case 3 -> log.files.releaseResources();
-            case 4 -> log.write(bytes + ReopenableFile.SINGLE_WRITE_BYTES_MAX);
+            case 4 -> log.write(bytes + (128 << 10)); // Too large for direct I/O.
             default -> log.write(bytes);
           }
         }
@@ -125,6 +125,22 @@ final class FailedSyncTest {
         log.open(true);
         assertThat(log.disk.directWrites > 0).as("uses direct I/O").isEqualTo(direct);
       }
+    }
+  }
+
+  @Test
+  void firstWriteRefusesAReplacedSegment() throws IOException {
+    try (TestLog log = new TestLog()) {
+      log.open(true);
+      log.write(100);
+      log.files.close();
+      log.open(true);
+      for (Path file : DurableFiles.list(log.directory)) {
+        Path copy = Files.copy(file, log.directory.resolve("copy"));
+        Files.move(copy, file, StandardCopyOption.REPLACE_EXISTING);
+      }
+
+      assertThatThrownBy(() -> log.write(100)).hasMessageContaining("was replaced");
     }
   }
 
