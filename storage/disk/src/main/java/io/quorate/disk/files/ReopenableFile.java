@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import java.util.Arrays;
 
 /**
  * A file that holds no descriptor while it is idle. The caller's interrupt flag is cleared during
@@ -74,7 +75,7 @@ public final class ReopenableFile implements AutoCloseable {
     ReopenableFile direct = null;
     try {
       direct = new ReopenableFile(path, directOpener);
-      direct.use(open -> open.read(TransferBuffers.scratchPage(), 0)); // I/O checks the alignment.
+      direct.use(DirectIo::checkAlignment);
       if (Objects.equals(fileKey, direct.fileKey)) {
         return direct;
       }
@@ -134,21 +135,41 @@ public final class ReopenableFile implements AutoCloseable {
 
   /**
    * Writes whole pages with one system call. Returns false and writes nothing if they do not fit
-   * into a free direct buffer. The JDK would leak native memory to align a heap buffer.
+   * into the free direct buffers. The JDK would leak native memory to align a heap buffer.
    */
   public boolean tryWriteDirect(List<ByteBuffer> parts, long position, long bytes)
       throws IOException {
-    ByteBuffer buffer = TransferBuffers.take();
+    ByteBuffer[] buffers = TransferBuffers.takeDirect(bytes);
+    if (buffers.length == 0) {
+      return false;
+    }
     try {
-      if (!buffer.isDirect() || bytes > buffer.capacity()) {
-        return false;
-      }
+      copy(parts, buffers);
       keepOpen();
-      use(open -> write(open, position, parts, buffer));
+      use(open -> DirectIo.write(open, buffers, position));
       return true;
     } finally {
-      TransferBuffers.release(buffer);
+      Arrays.stream(buffers).forEach(TransferBuffers::release);
     }
+  }
+
+  /** Fills the buffers in their order, and prepares them for a write. */
+  private static void copy(List<ByteBuffer> parts, ByteBuffer[] buffers) {
+    int current = 0;
+    for (ByteBuffer part : parts) {
+      while (part.remaining() > buffers[current].remaining()) {
+        fill(buffers[current++], part);
+      }
+      buffers[current].put(part);
+    }
+    Arrays.stream(buffers).forEach(ByteBuffer::flip);
+  }
+
+  /** Fills a buffer with the next bytes of a longer part. */
+  private static void fill(ByteBuffer buffer, ByteBuffer part) {
+    int bytes = buffer.remaining();
+    buffer.put(part.slice(part.position(), bytes));
+    part.position(part.position() + bytes);
   }
 
   private static long write(
@@ -159,9 +180,7 @@ public final class ReopenableFile implements AutoCloseable {
     long at = position;
     for (ByteBuffer part : parts) {
       while (part.remaining() > buffer.remaining()) {
-        int bytes = buffer.remaining();
-        buffer.put(part.slice(part.position(), bytes));
-        part.position(part.position() + bytes);
+        fill(buffer, part);
         at = drain(buffer, open, at);
       }
       buffer.put(part);

@@ -5,6 +5,7 @@ package io.quorate.disk.files;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Arrays;
 
 /**
  * The 2 MiB of direct memory through which all logs of the process are read and written. A channel
@@ -19,17 +20,12 @@ final class TransferBuffers {
   /** A stack, so that the next buffer is likely to be in the processor's cache. */
   private static final Deque<ByteBuffer> FREE = new ArrayDeque<>();
 
-  private static final ByteBuffer SCRATCH_PAGE;
-
   static {
     // A later allocation would happen under load, when it is most likely to fail.
-    ByteBuffer all =
-        ByteBuffer.allocateDirect(DIRECT_BUFFERS * DIRECT_BYTES + 2 * PAGE_BYTES)
-            .alignedSlice(PAGE_BYTES); // Direct I/O requires the alignment.
+    ByteBuffer all = DirectIo.allocate(DIRECT_BUFFERS * DIRECT_BYTES);
     for (int i = 0; i < DIRECT_BUFFERS; i++) {
       FREE.push(all.slice(i * DIRECT_BYTES, DIRECT_BYTES));
     }
-    SCRATCH_PAGE = all.slice(DIRECT_BUFFERS * DIRECT_BYTES, PAGE_BYTES);
   }
 
   private TransferBuffers() {}
@@ -42,9 +38,15 @@ final class TransferBuffers {
     return FREE.isEmpty() ? ByteBuffer.allocate(HEAP_BYTES) : FREE.pop().clear();
   }
 
-  /** Returns an aligned page for reads whose result is ignored. All callers share its memory. */
-  static ByteBuffer scratchPage() {
-    return SCRATCH_PAGE.duplicate();
+  /**
+   * Returns enough empty direct buffers for the given bytes, or none if that would take more than
+   * half of all buffers, or too few are free.
+   */
+  static synchronized ByteBuffer[] takeDirect(long bytes) {
+    long count = Math.ceilDiv(bytes, DIRECT_BYTES);
+    var taken = new ByteBuffer[count > Math.min(FREE.size(), DIRECT_BUFFERS / 2) ? 0 : (int) count];
+    Arrays.setAll(taken, _ -> FREE.pop().clear());
+    return taken;
   }
 
   static synchronized void release(ByteBuffer buffer) {

@@ -10,6 +10,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.nio.file.OpenOption;
+import io.quorate.disk.files.DirectIo;
 
 /**
  * A file that is being preallocated with zeros. Each chunk is synced, so that dirty pages do not
@@ -20,21 +23,24 @@ final class PreallocatedFile {
   private static final int CHUNK_BYTES_MIN = 256 << 10;
   private static final int CHUNK_BYTES_MAX = 1 << 20;
 
-  /** Linux may cache one write as one unit (a folio). Small writes to a large one cost more CPU. */
-  private static final int WRITE_BYTES = 64 << 10;
-
-  /** A shared read-only buffer of zeros. Each user duplicates it to get an independent position. */
-  private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(WRITE_BYTES).asReadOnlyBuffer();
+  private static final int ZEROS_BYTES = 64 << 10;
+  private static final ByteBuffer ZEROS = DirectIo.allocate(ZEROS_BYTES).asReadOnlyBuffer();
 
   private final Path path;
 
   private final long bytes;
+  private final OpenOption[] options;
   private long written;
 
   private PreallocatedFile(Path path, long bytes) {
     this.path = path;
 
     this.bytes = bytes;
+    // Zeros in the page cache would only be evicted again by the direct writes of the log.
+    options =
+        bytes % WriteGroupHeader.PAGE_BYTES == 0 && DirectIo.isSupported(path)
+            ? DirectIo.options()
+            : new OpenOption[] {StandardOpenOption.WRITE};
   }
 
   static PreallocatedFile begin(Path path, long bytes) throws IOException {
@@ -57,15 +63,11 @@ final class PreallocatedFile {
    */
   void advance(long through) throws IOException {
     boolean interrupted = Thread.interrupted();
-    try (FileChannel channel =
-        FileDescriptors.open(path, () -> FileChannel.open(path, StandardOpenOption.WRITE))) {
-      ByteBuffer zeros = ZEROS.duplicate();
+    try (FileChannel channel = FileDescriptors.open(path, () -> FileChannel.open(path, options))) {
       while (written < through) {
-        long chunkEnd = written + Math.clamp(through - written, CHUNK_BYTES_MIN, CHUNK_BYTES_MAX);
-        while (written < Math.min(chunkEnd, bytes)) {
-          zeros.clear().limit((int) Math.min(bytes - written, WRITE_BYTES));
-          written += channel.write(zeros, written);
-        }
+        long wanted = Math.clamp(through - written, CHUNK_BYTES_MIN, CHUNK_BYTES_MAX);
+        long chunkEnd = Math.min(bytes, WriteGroupHeader.nextPage(written + wanted));
+        written = DirectIo.write(channel, zeros((int) (chunkEnd - written)), written);
         channel.force(/* metaData= */ true);
       }
     } catch (IOException e) {
@@ -76,6 +78,12 @@ final class PreallocatedFile {
         Thread.currentThread().interrupt();
       }
     }
+  }
+
+  private static ByteBuffer[] zeros(int length) {
+    var buffers = new ByteBuffer[Math.ceilDiv(length, ZEROS_BYTES)];
+    Arrays.setAll(buffers, i -> ZEROS.slice(0, Math.min(ZEROS_BYTES, length - i * ZEROS_BYTES)));
+    return buffers;
   }
 
   Path path() {

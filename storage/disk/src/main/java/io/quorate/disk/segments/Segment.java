@@ -11,11 +11,10 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
+import io.quorate.disk.files.DirectIo;
 
 /** One file of the log. Reads and writes are positional and may run concurrently. */
 final class Segment implements AutoCloseable {
-  private static final @Nullable OpenOption DIRECT = findDirectOption();
-
   private final Path path;
   private final long incarnation;
   private final ReopenableFile file;
@@ -55,25 +54,9 @@ final class Segment implements AutoCloseable {
     return new Segment(path, incarnation, new ReopenableFile(path, channels), opener);
   }
 
-  /**
-   * Uses reflection, because the option is in {@code jdk.unsupported}, which a runtime may lack.
-   */
-  private static @Nullable OpenOption findDirectOption() {
-    try {
-      return (OpenOption)
-          Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null);
-    } catch (ReflectiveOperationException e) {
-      return null;
-    }
-  }
-
   /** See {@link ReopenableFile#openDirect}. */
   @Nullable ReopenableFile openDirect() {
-    OpenOption option = DIRECT;
-    return option == null
-        ? null
-        : file.openDirect(
-            () -> opener.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE, option));
+    return file.openDirect(() -> opener.open(path, DirectIo.options()));
   }
 
   ReopenableFile file() {

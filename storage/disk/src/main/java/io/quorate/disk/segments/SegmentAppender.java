@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * Appends write groups to the last segment. Confined to the log's writer.
  *
  * <p>It uses direct I/O where the file system allows it, because the page cache costs more CPU time
- * than the rest of a small write. A large group still goes through the page cache, from which the
- * kernel writes its parts in parallel. Both ways end with a sync, because {@code O_DSYNC} does not
- * flush the drive's cache on every operating system.
+ * than the rest of a write. A group that does not fit into the free direct buffers goes through the
+ * page cache. Both ways end with a sync, because {@code O_DSYNC} does not flush the drive's cache
+ * on every operating system.
  *
  * <p>Direct I/O transfers only whole pages, so each write repeats the start of the page in which
  * the previous group ended.

@@ -117,7 +117,8 @@ final class FailedSyncTest {
               log.open(true);
             }
             case 3 -> log.files.releaseResources();
-            case 4 -> log.write(bytes + (128 << 10)); // Too large for direct I/O.
+            case 4 -> log.write(bytes + (1 << 20)); // Too large for direct I/O.
+            case 5 -> log.write(bytes + (256 << 10)); // Needs several direct buffers.
             default -> log.write(bytes);
           }
         }

@@ -88,7 +88,21 @@ final class FailingSyncDisk implements Segment.ChannelOpener {
 
     @Override
     public int write(ByteBuffer bytes, long position) throws IOException {
-      int written = pageCache.write(bytes, position);
+      return (int) onWritten(position, pageCache.write(bytes, position));
+    }
+
+    @Override
+    public long write(ByteBuffer[] bytes, int offset, int length) throws IOException {
+      return onWritten(pageCache.position(), pageCache.write(bytes, offset, length));
+    }
+
+    @Override
+    public FileChannel position(long position) throws IOException {
+      pageCache.position(position);
+      return this;
+    }
+
+    private long onWritten(long position, long written) {
       directWrites += direct ? 1 : 0;
       for (long at = position / PAGE_BYTES; at * PAGE_BYTES < position + written; at++) {
         durable.dirty.add((int) at);
@@ -144,17 +158,7 @@ final class FailingSyncDisk implements Segment.ChannelOpener {
     }
 
     @Override
-    public long write(ByteBuffer[] bytes, int offset, int length) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
     public long position() {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public FileChannel position(long position) {
       throw new UnsupportedOperationException();
     }
 
