@@ -34,6 +34,10 @@ final class ClientTimer {
           a.dueNanos != b.dueNanos
               ? Long.compare(a.dueNanos, b.dueNanos)
               : Long.compare(a.ordinal, b.ordinal));
+
+  /** New entries, in no order. Most calls end before the actor runs, and are then never sorted. */
+  private final List<Entry> unsorted = new ArrayList<>();
+
   private long lastOrdinal;
 
   /** The actor runs by this time, so an entry that is due later need not wake it. */
@@ -49,6 +53,7 @@ final class ClientTimer {
   final class Entry {
     private final Task task;
     private long ordinal;
+    private int unsortedIndex = -1;
     private volatile long dueNanos = NEVER;
 
     Entry(Task task) {
@@ -63,7 +68,9 @@ final class ClientTimer {
           return closedReason;
         }
         ordinal = ++lastOrdinal;
-        early = insert(firstNanos);
+        unsortedIndex = unsorted.size();
+        unsorted.add(this);
+        early = setDue(firstNanos);
       }
       if (early) {
         wake.run();
@@ -84,14 +91,19 @@ final class ClientTimer {
 
     private boolean advance(long nanos) {
       synchronized (ClientTimer.this) {
-        return nanos < dueNanos && entries.remove(this) && insert(nanos);
+        return nanos < dueNanos && remove() && insert(nanos);
       }
     }
 
     /** Returns true if the actor must be woken. */
     private boolean insert(long nanos) {
-      dueNanos = nanos;
+      boolean early = setDue(nanos);
       entries.add(this);
+      return early;
+    }
+
+    private boolean setDue(long nanos) {
+      dueNanos = nanos;
       boolean early = nanos < plannedNanos;
       plannedNanos = Math.min(plannedNanos, nanos);
       return early;
@@ -100,8 +112,21 @@ final class ClientTimer {
     /** Removes the task. Returns false if it was not started, or has been stopped already. */
     boolean stop() {
       synchronized (ClientTimer.this) {
+        return remove();
+      }
+    }
+
+    private boolean remove() {
+      if (unsortedIndex < 0) {
         return entries.remove(this);
       }
+      Entry last = unsorted.removeLast();
+      if (last != this) {
+        unsorted.set(unsortedIndex, last);
+        last.unsortedIndex = unsortedIndex;
+      }
+      unsortedIndex = -1;
+      return true;
     }
   }
 
@@ -109,6 +134,7 @@ final class ClientTimer {
   void run(long nowNanos) {
     List<Entry> due = new ArrayList<>();
     synchronized (this) {
+      sort();
       plannedNanos = Long.MIN_VALUE;
       while (!entries.isEmpty() && entries.first().dueNanos <= nowNanos) {
         Entry first = entries.first();
@@ -124,11 +150,21 @@ final class ClientTimer {
 
   /** Returns when the actor must run again. */
   synchronized long plan(long nowNanos) {
+    sort();
     plannedNanos = entries.isEmpty() ? NEVER : entries.first().dueNanos;
     return Math.max(plannedNanos, nowNanos + 1);
   }
 
+  private void sort() {
+    for (Entry entry : unsorted) {
+      entry.unsortedIndex = -1;
+      entries.add(entry);
+    }
+    unsorted.clear();
+  }
+
   synchronized List<Task> tasks() {
+    sort();
     return entries.stream().map(entry -> entry.task).toList();
   }
 
