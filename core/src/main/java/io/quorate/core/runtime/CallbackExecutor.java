@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The default executor for callbacks. One thread runs a whole batch of tasks, but a task that
- * blocks delays the others by only about a millisecond.
+ * blocks delays the others by only about 10 ms, or by 1 ms if tasks block often.
  *
  * <p>One runner is <em>on duty</em>. If it leaves tasks in the queue, it adds a probe behind them.
  * If the probe is overdue, each runner passes the duty to a new one before it runs a task, until
@@ -29,7 +29,11 @@ public final class CallbackExecutor implements Executor {
   static final int THREADS_MAX = 256;
 
   private static final String THREAD_NAME = "quorate-callback";
-  private static final long PROBE_NANOS = 1_000_000;
+
+  // Each probe wakes the timer's thread, so they are frequent only after one has been overdue.
+  private static final long PROBE_NANOS = 10_000_000;
+  private static final long QUICK_PROBE_NANOS = 1_000_000;
+  private static final int QUICK_PROBES = 50;
 
   /** The number of tasks after which a runner shares its batch with another processor. */
   private static final int BATCH_TASKS = 256;
@@ -56,6 +60,7 @@ public final class CallbackExecutor implements Executor {
   private final AtomicBoolean dutyTaken = new AtomicBoolean();
   private final AtomicBoolean probing = new AtomicBoolean();
   private volatile CompletableFuture<?> overdueProbe = CompletableFuture.allOf();
+  private volatile int quickProbesLeft; // Only the timer's thread writes it.
   private volatile boolean closed;
 
   private CallbackExecutor(ProcessResources owner) {
@@ -154,12 +159,13 @@ public final class CallbackExecutor implements Executor {
   private void probe() {
     if (!probing.get() && overdueProbe.isDone() && probing.compareAndSet(false, true)) {
       CompletableFuture<?> probe = CompletableFuture.runAsync(() -> {}, tasks::add);
-      var _ = timer.schedule(PROBE_NANOS, () -> check(probe));
+      var _ = timer.schedule(quickProbesLeft > 0 ? QUICK_PROBE_NANOS : PROBE_NANOS, () -> check(probe));
     }
   }
 
   private void check(CompletableFuture<?> probe) {
     overdueProbe = probe;
+    quickProbesLeft = probe.isDone() ? Math.max(0, quickProbesLeft - 1) : QUICK_PROBES;
     probing.set(false);
     if (!probe.isDone()) {
       startRunner();
