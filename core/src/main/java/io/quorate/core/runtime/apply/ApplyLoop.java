@@ -87,9 +87,11 @@ public final class ApplyLoop implements Actor {
     long due = Math.min(retries.turn(now), watchers.turn(now));
     replies.flush();
     applier.publish();
+    due = Math.min(due, reads.deadlineNanos());
+    more |= shared.tasks.setWaitingCalls(/* value= */ due != Long.MAX_VALUE);
     due = Math.min(due, Math.min(timers.turn(now), snapshots.turn(now)));
     due = Math.min(due, backlog.retryNanos());
-    return more ? now.monotonicNanos() : Math.min(due, reads.deadlineNanos());
+    return more ? now.monotonicNanos() : due;
   }
 
   private void serve(Task.Request request, Now now) {

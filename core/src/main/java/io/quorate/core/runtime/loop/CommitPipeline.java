@@ -25,7 +25,13 @@ import org.jspecify.annotations.Nullable;
 final class CommitPipeline {
   private record ProposedBatch(long slot, Batch batch) {}
 
+  /** How often a follower wakes its apply loop for entries that no caller waits for. */
+  private static final long WAKE_EVERY_NANOS = 10_000_000;
+
+  private static final long WAKE_BYTES = 256 << 10;
+
   private final SharedState shared;
+  private final BatchPacer pacer = new BatchPacer();
 
   /** Batches that this replica proposed and has not passed to the apply loop, in slot order. */
   private final ArrayDeque<ProposedBatch> waiting = new ArrayDeque<>();
@@ -34,6 +40,9 @@ final class CommitPipeline {
   // ≤ committed.
   private long committed;
   private long lastQueuedSlot;
+
+  private long nextWakeNanos = Long.MIN_VALUE;
+  private boolean wakePending;
 
   CommitPipeline(SharedState shared) {
     this.shared = shared;
@@ -63,7 +72,8 @@ final class CommitPipeline {
    */
   void propose(boolean paused, ReplicaCore core, Now now, Effects out) {
     core.gathered(shared.batcher.pendingCommands());
-    while (!paused && !core.saturated(shared.batcher.hasFullBatch(), now)) {
+    pacer.onCommitted(committed, now.monotonicNanos());
+    while (!paused && mayPropose(core, now)) {
       Batch batch = shared.batcher.pollBatch();
       if (batch == null) {
         break;
@@ -74,11 +84,18 @@ final class CommitPipeline {
     }
   }
 
+  private boolean mayPropose(ReplicaCore core, Now now) {
+    boolean full = shared.batcher.hasFullBatch();
+    return !core.saturated(full, now)
+        && (full || !pacer.shouldWait(shared.batcher.pendingCommands(), now.monotonicNanos()));
+  }
+
   void onProposed(long slot, Batch batch) {
     shared.metrics.batchesProposed().increment();
     ProposedBatch last = waiting.peekLast();
     Check.that(last == null || last.slot < slot, "slot %s was already proposed", slot);
     waiting.add(new ProposedBatch(slot, batch));
+    pacer.onProposed(slot, batch.count(), batch.proposedNanos());
   }
 
   void commit(long slot) {
@@ -88,7 +105,6 @@ final class CommitPipeline {
 
   /** Passes committed entries to the apply loop until its backlog is full. */
   void enqueueCommitted(LogView log) {
-    boolean offered = false;
     while (lastQueuedSlot < committed && !isBacklogged()) {
       long slot = lastQueuedSlot + 1;
       Entry entry = log.get(slot);
@@ -107,11 +123,31 @@ final class CommitPipeline {
         shared.tasks.offerRange(slot, batches);
         lastQueuedSlot = slot + batches.length - 1;
       }
-      offered = true;
+      wakePending = true;
     }
-    if (offered) {
-      shared.tasks.wake();
+  }
+
+  /**
+   * Wakes the apply loop for the queued entries. A busy follower collects several first, because
+   * waking a thread costs more than applying a small entry.
+   *
+   * @return the time by which this method must be called again
+   */
+  long wakeApplyLoop(boolean leads, long nowNanos) {
+    if (!wakePending) {
+      return Long.MAX_VALUE;
     }
+    if (!leads
+        && nowNanos < nextWakeNanos
+        && shared.tasks.backlogBytes() < WAKE_BYTES
+        && !shared.tasks.hasWaitingCalls()) {
+      // Under load, another entry comes first, so the timer need not wake the replica loop.
+      return nextWakeNanos + WAKE_EVERY_NANOS;
+    }
+    wakePending = false;
+    nextWakeNanos = nowNanos + WAKE_EVERY_NANOS;
+    shared.tasks.wake();
+    return Long.MAX_VALUE;
   }
 
   private @Nullable Batch take(long slot) {
@@ -169,6 +205,7 @@ final class CommitPipeline {
         fromSlot,
         committed);
     resetDuplicateDetection();
+    pacer.reset();
     while (!waiting.isEmpty() && waiting.getLast().slot >= fromSlot) {
       shared.batcher.reject(waiting.removeLast().batch, refusal);
     }
@@ -179,6 +216,7 @@ final class CommitPipeline {
    */
   void abandonProposed(@Nullable NodeId leader, String reason) {
     Refusal refusal = new Refusal(RefusalCode.INDETERMINATE, leader, reason);
+    pacer.reset();
     for (ProposedBatch next = waiting.poll(); next != null; next = waiting.poll()) {
       shared.batcher.reject(next.batch, refusal);
     }

@@ -228,7 +228,9 @@ public final class ReplicaLoop implements Actor {
     due = Math.min(due, balancer.turn(core, out.role(), now.monotonicNanos()));
     out.flush(core.log());
     core.endTurn(now.monotonicNanos());
-    shared.stall.turn(out.role().role() == Role.LEADER, now.monotonicNanos());
+    boolean leads = out.role().role() == Role.LEADER;
+    due = Math.min(due, commits.wakeApplyLoop(leads, now.monotonicNanos()));
+    shared.stall.turn(leads, now.monotonicNanos());
     shared.lag.turn(commits.committedSlot(), applied, now.monotonicNanos());
     due = Math.min(due, serving.turn(core, out.role(), now.monotonicNanos()));
     if (core.isAsleep()) {

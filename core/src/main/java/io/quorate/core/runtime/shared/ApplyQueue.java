@@ -68,6 +68,7 @@ public final class ApplyQueue {
   public final ActorWaker waker = new ActorWaker();
   private final WaitingTimeLimiter limiter;
   private volatile boolean unreadable;
+  private volatile boolean waitingCalls;
 
   /** Creates a queue that has no batcher or clock. */
   public ApplyQueue() {
@@ -184,6 +185,24 @@ public final class ApplyQueue {
   /** Returns true if the apply loop has committed entries that it can apply. */
   public boolean isApplying() {
     return backlogBytes.get() != 0 && !unreadable;
+  }
+
+  /**
+   * Records whether reads, watches or retries wait for entries. Called by the apply loop.
+   *
+   * @return true if the apply loop needs another turn, because entries may have been queued without
+   *     a wake-up just before
+   */
+  public boolean setWaitingCalls(boolean value) {
+    if (waitingCalls == value) {
+      return false;
+    }
+    waitingCalls = value;
+    return value && backlogBytes.get() != 0;
+  }
+
+  public boolean hasWaitingCalls() {
+    return waitingCalls;
   }
 
   /** Returns the number of repairs signaled so far. */
