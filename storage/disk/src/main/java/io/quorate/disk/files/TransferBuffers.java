@@ -4,8 +4,8 @@ package io.quorate.disk.files;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.Arrays;
+import java.util.Deque;
 
 /**
  * The 2 MiB of direct memory through which all logs of the process are read and written. A channel

@@ -2,17 +2,17 @@
 
 package io.quorate.disk.segments;
 
+import io.quorate.disk.files.DirectIo;
 import io.quorate.node.files.FileDescriptors;
 import io.quorate.node.files.OwnerOnly;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
-import java.nio.file.OpenOption;
-import io.quorate.disk.files.DirectIo;
 
 /**
  * A file that is being preallocated with zeros. Each chunk is synced, so that dirty pages do not

@@ -2,6 +2,7 @@
 
 package io.quorate.disk.segments;
 
+import io.quorate.disk.files.DirectIo;
 import io.quorate.disk.files.ReopenableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,7 +12,6 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
-import io.quorate.disk.files.DirectIo;
 
 /** One file of the log. Reads and writes are positional and may run concurrently. */
 final class Segment implements AutoCloseable {
