@@ -159,7 +159,8 @@ public final class CallbackExecutor implements Executor {
   private void probe() {
     if (!probing.get() && overdueProbe.isDone() && probing.compareAndSet(false, true)) {
       CompletableFuture<?> probe = CompletableFuture.runAsync(() -> {}, tasks::add);
-      var _ = timer.schedule(quickProbesLeft > 0 ? QUICK_PROBE_NANOS : PROBE_NANOS, () -> check(probe));
+      var _ =
+          timer.schedule(quickProbesLeft > 0 ? QUICK_PROBE_NANOS : PROBE_NANOS, () -> check(probe));
     }
   }
 

@@ -2,6 +2,8 @@
 
 package io.quorate.core.sleep;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -20,6 +22,7 @@ public final class CongestionDetector {
   private static final long HOLD_NANOS = 1_000_000_000;
 
   private static final int AWAKE_MIN = 128;
+  private static final int HANDSHAKES_MAX = 32;
   private static final long DELAY_MIN_NANOS = 2_000_000_000;
   private static final long DELAY_PER_REPLICA_NANOS = 4_000_000;
   private static final long DELAY_MAX_NANOS = 30_000_000_000L;
@@ -27,6 +30,7 @@ public final class CongestionDetector {
   private static final long TIMEOUT_MAX_NANOS = 5_000_000_000L;
 
   private final AtomicInteger awakeReplicas = new AtomicInteger();
+  private final Set<Object> handshakes = ConcurrentHashMap.newKeySet();
   private volatile long peerDelayNanos;
   private volatile long peerUntilNanos = Long.MIN_VALUE;
   private volatile long gapDelayNanos;
@@ -48,6 +52,21 @@ public final class CongestionDetector {
   /** Returns true if a heartbeat was recently late. */
   public boolean hadGap(long nowNanos) {
     return nowNanos < untilNanos;
+  }
+
+  /** Counts a handshake with a live process, until the returned action has run at least once. */
+  public Runnable onHandshake() {
+    Object handshake = new Object();
+    handshakes.add(handshake);
+    return () -> handshakes.remove(handshake);
+  }
+
+  /**
+   * Returns true if another replica should not start yet. New groups have no heartbeats, but their
+   * handshakes pile up, and would then time out and be repeated.
+   */
+  public boolean shouldDelayStart(long nowNanos) {
+    return hadGap(nowNanos) || handshakes.size() >= HANDSHAKES_MAX;
   }
 
   /**

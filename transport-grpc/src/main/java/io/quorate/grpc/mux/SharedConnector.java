@@ -50,7 +50,8 @@ public final class SharedConnector {
   /** How long requests are collected for one attempt while the process is down. */
   private static final long COLLECT_NANOS = 50_000_000;
 
-  private record Request(Consumer<Lease> onOpened, Consumer<ConnectionFailureReason> onFailure) {}
+  private record Request(
+      Consumer<Lease> onOpened, Consumer<ConnectionFailureReason> onFailure, Runnable onEnd) {}
 
   private final ConnectionTarget target;
   private final Backoff backoff;
@@ -108,7 +109,7 @@ public final class SharedConnector {
         return;
       }
       Request request = requests.remove();
-      Lease lease = new Lease(current);
+      Lease lease = new Lease(current, request.onEnd());
       try {
         request.onOpened().accept(lease);
       } catch (Throwable e) {
@@ -209,6 +210,7 @@ public final class SharedConnector {
     problem = reason;
     List<Request> failed = List.copyOf(requests);
     requests.clear();
+    failed.forEach(request -> request.onEnd().run());
     loops.forEachInBatches(failed, request -> request.onFailure().accept(reason));
     // A new text counts once it repeats, or texts that vary would wake all groups on each attempt.
     if (before != null && (reason.equals(before) || reason.kind() != before.kind())) {
@@ -296,11 +298,13 @@ public final class SharedConnector {
         Duration connectTimeout,
         Consumer<Lease> onOpened,
         Consumer<ConnectionFailureReason> onFailure) {
+      Runnable onEnd = isDownForAll() ? () -> {} : loops.congestion().onHandshake();
       loop.execute(() -> {
         forgetRetry();
         timeout = connectTimeout;
         knownProblem = null;
-        requests.add(new Request(onOpened, onFailure.andThen(reason -> knownProblem = reason)));
+        requests.add(
+            new Request(onOpened, onFailure.andThen(reason -> knownProblem = reason), onEnd));
         if (!isDownForAll()) {
           advance();
         } else if (requests.size() == 1) {
@@ -377,11 +381,13 @@ public final class SharedConnector {
   /** One group's use of a connection, from its handshake until its calls have ended. */
   public final class Lease {
     private final PooledConnection leased;
+    private final Runnable onHandshakeEnd;
     private boolean handshaking = target.peer();
     private boolean accepted;
     private boolean released;
 
-    private Lease(PooledConnection leased) {
+    private Lease(PooledConnection leased, Runnable onHandshakeEnd) {
+      this.onHandshakeEnd = onHandshakeEnd;
       this.leased = leased;
       leased.retain();
       if (handshaking) {
@@ -416,6 +422,7 @@ public final class SharedConnector {
     }
 
     private void endHandshake() {
+      onHandshakeEnd.run();
       if (handshaking) {
         handshaking = false;
         handshakes--;

@@ -147,7 +147,7 @@ public final class GrpcNetwork implements Network {
   private void awaitEndOfCongestion() {
     CongestionDetector congestion = EventLoops.of(resources).congestion();
     for (long left = CONGESTION_WAIT_NANOS;
-        left > 0 && congestion.hadGap(System.nanoTime());
+        left > 0 && congestion.shouldDelayStart(System.nanoTime());
         left -= CONGESTION_POLL_NANOS) {
       LockSupport.parkNanos(CONGESTION_POLL_NANOS);
     }

@@ -19,6 +19,7 @@ import java.util.SortedMap;
  */
 final class BackendSwitchAccessPolicy {
   private static final byte[] STATUS = new BackendSwitchRequest.Status().encode();
+  private static final byte[] ANNOUNCE = new BackendSwitchRequest.Announce().encode();
 
   private volatile SortedMap<NodeId, Endpoint> unlisted = Collections.emptySortedMap();
   private volatile boolean switched;
@@ -38,7 +39,8 @@ final class BackendSwitchAccessPolicy {
       return false;
     }
     boolean status =
-        call.detail() == Gateway.Subject.SWITCH.number() && Arrays.equals(call.payload(), STATUS);
+        call.detail() == Gateway.Subject.SWITCH.number()
+            && (Arrays.equals(call.payload(), STATUS) || Arrays.equals(call.payload(), ANNOUNCE));
     boolean download = switched && call.detail() == Gateway.Subject.SNAPSHOTS.number();
     return (status || download) && caller.hasPeerCredentials(unlisted);
   }

@@ -150,6 +150,10 @@ record BackendSwitchGateway(
     switch (request) {
       case BackendSwitchRequest.Status status ->
           ReplyUtils.done(sink, tag, 0, 0, owner.status().encode());
+      case BackendSwitchRequest.Announce announce -> {
+        owner.onPeerChanged();
+        handle(new BackendSwitchRequest.Status(), sink, tag);
+      }
       case BackendSwitchRequest.Check check ->
           runOnWorker(
               sink,

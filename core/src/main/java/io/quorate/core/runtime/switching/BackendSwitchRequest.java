@@ -15,6 +15,12 @@ public sealed interface BackendSwitchRequest {
   record Status() implements BackendSwitchRequest {}
 
   /**
+   * Requests the status, and announces that the sender's own has changed. A replica that lacks its
+   * group id then polls its members at once.
+   */
+  record Announce() implements BackendSwitchRequest {}
+
+  /**
    * Asks whether the replica can switch to a backend. The response is a {@link
    * BackendSwitchCheckResponse}.
    */
@@ -44,6 +50,7 @@ public sealed interface BackendSwitchRequest {
     ByteWriter out = new ByteWriter();
     switch (this) {
       case Status status -> out.putByte(1);
+      case Announce announce -> out.putByte(5);
       case Check check -> {
         check.target().writeTo(out.putByte(2));
         check.members().writeTo(out);
@@ -71,6 +78,7 @@ public sealed interface BackendSwitchRequest {
       case 3 -> new Commit(LogSeal.decode(in.getBytes()));
       case 4 ->
           new Marker(BackendSpec.readFrom(in), in.getUuid(), Marker.Action.valueOf(in.getText()));
+      case 5 -> new Announce();
       default -> throw new IllegalArgumentException("unknown switch request type " + type);
     };
   }

@@ -14,12 +14,16 @@ import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.shared.ActorWaker;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * Gets the group id for a directory that has none, and then lets its replica connect. It asks the
  * configured members over client connections, because a handshake needs the id.
+ *
+ * <p>A member announces its start and each of its steps, so a creation does not depend on the
+ * polls, which a process with thousands of groups must pace.
  */
 final class GroupIdResolver implements Actor {
   private static final Logger LOG = ReplicaLogger.of(GroupIdResolver.class);
@@ -37,6 +41,7 @@ final class GroupIdResolver implements Actor {
   private final Runnable onResolved;
   private final Membership members;
   private final SwitchStatusPoller peers;
+  private final AtomicBoolean peerChanged = new AtomicBoolean();
   private List<IdentityReport> lastReports = List.of();
   private long changedNanos = Long.MAX_VALUE;
   private @Nullable String loggedReason;
@@ -49,6 +54,15 @@ final class GroupIdResolver implements Actor {
     this.replica = replica;
     members = replica.components().storage().members();
     peers = new SwitchStatusPoller(environment, waker::wake);
+    peers.announce();
+  }
+
+  /** Records that a member has announced a change. Thread-safe. */
+  void onPeerChanged() {
+    if (members.awaitsGroupId()) {
+      peerChanged.set(true);
+      waker.wake();
+    }
   }
 
   @Override
@@ -65,9 +79,13 @@ final class GroupIdResolver implements Actor {
     }
     long nowNanos = now.monotonicNanos();
     changedNanos = Math.min(changedNanos, nowNanos);
+    if (peerChanged.getAndSet(false)) {
+      changedNanos = nowNanos;
+      peers.hurry();
+    }
     // Poll quickly only while the members make progress.
     long waitedNanos = nowNanos - changedNanos;
-    long intervalNanos = Math.clamp(waitedNanos / 10, POLL_NANOS_MIN, POLL_NANOS_MAX);
+    long intervalNanos = Math.clamp(waitedNanos / 2, POLL_NANOS_MIN, POLL_NANOS_MAX);
     peers.poll(
         GroupIdentity.UNKNOWN,
         nowNanos,
@@ -93,6 +111,9 @@ final class GroupIdResolver implements Actor {
     } catch (StorageFault e) {
       warn("cannot store the group id: " + e.getMessage());
       return false;
+    }
+    if (stepped) {
+      peers.announce();
     }
     if (stepped && !hasData && !members.awaitsGroupId() && members.isMember()) {
       LOG.warn("{}", members.describeCreation());

@@ -66,6 +66,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
   private final BackendSwitchDriver driver;
   private final BackendSwitchGateway gateway;
   private final ActorWaker waker = new ActorWaker();
+  private volatile @Nullable GroupIdResolver resolver;
   private final List<ActorHost.Handle> handles = new ArrayList<>(); // Guarded by this.
   private volatile @Nullable ProxyClient proxy;
 
@@ -233,8 +234,17 @@ public final class ReplicaLifecycle implements AutoCloseable {
   }
 
   private synchronized void startResolver(Replica started) {
-    var resolver = new GroupIdResolver(config, environment, started, waker::wake);
-    resolver.waker.attach(startActor("group-id", resolver));
+    var created = new GroupIdResolver(config, environment, started, waker::wake);
+    resolver = created;
+    created.waker.attach(startActor("group-id", created));
+  }
+
+  /** Handles a {@link BackendSwitchRequest.Announce}. Never blocks. */
+  void onPeerChanged() {
+    GroupIdResolver current = resolver;
+    if (current != null) {
+      current.onPeerChanged();
+    }
   }
 
   /** Starts the new backend if the last switch could not open its object store. */

@@ -10,8 +10,10 @@ import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.core.port.Gateway;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -36,6 +38,12 @@ final class SwitchStatusPoller {
 
   /** The time reserved for the next paced request to each peer. */
   private final SortedMap<NodeId, Long> reservedNanos = new TreeMap<>();
+
+  /** The peers whose next request waits for neither the interval nor the pacer. */
+  private final Set<NodeId> urgent = new TreeSet<>();
+
+  /** The peers that have not answered a request since the latest announcement. */
+  private final Set<NodeId> unannounced = new TreeSet<>();
 
   SwitchStatusPoller(ReplicaEnvironment environment, Runnable wake) {
     this.environment = environment;
@@ -62,6 +70,12 @@ final class SwitchStatusPoller {
         byte[] response = call.result();
         statuses.compute(
             peer, (_, _) -> response == null ? null : BackendSwitchStatus.decode(response));
+        if (response != null && !urgent.contains(peer)) {
+          unannounced.remove(peer);
+        }
+      }
+      if (!calls.containsKey(peer) && urgent.remove(peer)) {
+        send(peer, nowNanos);
       } else if (call == null && (last == null || nowNanos - last >= intervalNanos)) {
         if (nowNanos >= reservedNanos.computeIfAbsent(peer, key -> nowNanos + pacer.getAsLong())) {
           send(peer, nowNanos);
@@ -71,15 +85,30 @@ final class SwitchStatusPoller {
     statuses.values().removeIf(status -> identity.conflictsWith(status.identity()));
   }
 
+  /** Makes the next {@link #poll} send to each peer, as soon as its last request has ended. */
+  void hurry() {
+    urgent.addAll(environment.peers());
+  }
+
+  /** Like {@link #hurry}, and makes each peer poll this replica in turn. */
+  void announce() {
+    hurry();
+    unannounced.addAll(environment.peers());
+  }
+
   private void send(NodeId peer, long nowNanos) {
     reservedNanos.remove(peer);
     sentNanos.put(peer, nowNanos);
+    BackendSwitchRequest request =
+        unannounced.contains(peer)
+            ? new BackendSwitchRequest.Announce()
+            : new BackendSwitchRequest.Status();
     calls.put(
         peer,
         PendingPeerRequest.send(
             () -> environment.gateway(peer),
             Gateway.Subject.SWITCH,
-            new BackendSwitchRequest.Status().encode(),
+            request.encode(),
             nowNanos + TIMEOUT_NANOS,
             wake));
   }
