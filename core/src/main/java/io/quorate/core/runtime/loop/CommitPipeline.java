@@ -25,13 +25,9 @@ import org.jspecify.annotations.Nullable;
 final class CommitPipeline {
   private record ProposedBatch(long slot, Batch batch) {}
 
-  /** How often a follower wakes its apply loop for entries that no caller waits for. */
-  private static final long WAKE_EVERY_NANOS = 10_000_000;
-
-  private static final long WAKE_BYTES = 256 << 10;
-
   private final SharedState shared;
   private final BatchPacer pacer = new BatchPacer();
+  private final ApplyWakeThrottle wakeUps = new ApplyWakeThrottle();
 
   /** Batches that this replica proposed and has not passed to the apply loop, in slot order. */
   private final ArrayDeque<ProposedBatch> waiting = new ArrayDeque<>();
@@ -40,9 +36,6 @@ final class CommitPipeline {
   // ≤ committed.
   private long committed;
   private long lastQueuedSlot;
-
-  private long nextWakeNanos = Long.MIN_VALUE;
-  private boolean wakePending;
 
   CommitPipeline(SharedState shared) {
     this.shared = shared;
@@ -123,31 +116,17 @@ final class CommitPipeline {
         shared.tasks.offerRange(slot, batches);
         lastQueuedSlot = slot + batches.length - 1;
       }
-      wakePending = true;
+      wakeUps.onQueued();
     }
   }
 
-  /**
-   * Wakes the apply loop for the queued entries. A busy follower collects several first, because
-   * waking a thread costs more than applying a small entry.
-   *
-   * @return the time by which this method must be called again
-   */
+  /** Wakes the apply loop for the queued entries if that is due. Returns when to call again. */
   long wakeApplyLoop(boolean leads, long nowNanos) {
-    if (!wakePending) {
-      return Long.MAX_VALUE;
+    boolean awaited = leads || shared.tasks.hasWaitingCalls();
+    if (wakeUps.takeWakeUp(awaited, shared.tasks.backlogBytes(), nowNanos)) {
+      shared.tasks.wake();
     }
-    if (!leads
-        && nowNanos < nextWakeNanos
-        && shared.tasks.backlogBytes() < WAKE_BYTES
-        && !shared.tasks.hasWaitingCalls()) {
-      // Under load, another entry comes first, so the timer need not wake the replica loop.
-      return nextWakeNanos + WAKE_EVERY_NANOS;
-    }
-    wakePending = false;
-    nextWakeNanos = nowNanos + WAKE_EVERY_NANOS;
-    shared.tasks.wake();
-    return Long.MAX_VALUE;
+    return wakeUps.deadlineNanos();
   }
 
   private @Nullable Batch take(long slot) {
