@@ -313,19 +313,15 @@ public final class StartupPolicy {
   }
 
   /**
-   * Like {@link #defaultMembers(int)}, for a directory with a snapshot. After a switch, the
-   * configuration may be outdated, and joining would fail if no member had a members file.
+   * Like {@link #defaultMembers(int)}, for a directory with a snapshot. After a switch, joining
+   * would fail if no member had a members file. The snapshot's own members are no alternative,
+   * because the log may have replaced all of them.
    */
   public List<NodeId> defaultMembers(int generation, SnapshotRef snapshot) {
-    // If a snapshot is damaged, the previous one may come from S3, which records no members.
+    // If a snapshot is damaged, the previous one may come from S3, which records no voters. The
+    // protocol would then take them from the configuration, which may be outdated.
     boolean current = LogSeal.generationOf(LogSeal.of(snapshot)) == generation;
-    if (generation > 0 && current && !config.joins()) {
-      Configuration saved = Configuration.decode(snapshot.configuration());
-      if (saved.isVoter(config.self())) {
-        return saved.voters();
-      }
-    }
-    return defaultMembers(generation);
+    return defaultMembers(current ? 0 : generation);
   }
 
   /** Returns the voters that apply until the log changes them. */
