@@ -38,6 +38,17 @@ class CongestionDetectorTest {
   }
 
   @Test
+  void startsWaitOnlyWhileManyHandshakesAreOpen() {
+    var ends = Stream.generate(detector::onHandshake).limit(33).toList();
+    ends.getFirst().run();
+    ends.getFirst().run();
+    assertThat(detector.shouldDelayStart(0)).isTrue();
+
+    ends.getLast().run();
+    assertThat(detector.shouldDelayStart(0)).isFalse();
+  }
+
+  @Test
   void ignoresJitterAndProcessesWithFewGroups() {
     detector.onHeartbeat(SECOND / 5, 10_000, 0);
     detector.onHeartbeat(SECOND, 10, 0);

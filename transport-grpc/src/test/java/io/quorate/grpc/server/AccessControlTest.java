@@ -291,6 +291,7 @@ final class AccessControlTest {
   }
 
   private static final Call SWITCH_STATUS = switchCall(new BackendSwitchRequest.Status());
+  private static final Call ANNOUNCE = switchCall(new BackendSwitchRequest.Announce());
   private static final Call SWITCH_CHECK =
       switchCall(
           new BackendSwitchRequest.Check(new BackendSpec("raft", ""), Configuration.UNKNOWN));
@@ -302,7 +303,7 @@ final class AccessControlTest {
   private List<Call> allowedAsReplica(GrpcServer server, @Nullable TlsFiles tls) {
     try (GrpcGateway gateway =
         network.connect(server.endpoint(), c -> c.tls = tls, c -> c.replica = true)) {
-      return Stream.of(SWITCH_STATUS, SWITCH_CHECK, BACKUP, READ, WRITE, TRANSFER)
+      return Stream.of(SWITCH_STATUS, ANNOUNCE, SWITCH_CHECK, BACKUP, READ, WRITE, TRANSFER)
           .filter(call -> outcome(gateway, call) == null)
           .toList();
     }
@@ -311,11 +312,11 @@ final class AccessControlTest {
   @Test
   void replicaWithoutATokenCanFollowASwitch() {
     GrpcServer server = serve(() -> rules(Map.of(), Map.of()), null);
-    assertThat(allowedAsReplica(server, null)).containsExactly(SWITCH_STATUS);
+    assertThat(allowedAsReplica(server, null)).containsExactly(SWITCH_STATUS, ANNOUNCE);
 
     server.serveLaggingReplicas(new TreeMap<>());
 
-    assertThat(allowedAsReplica(server, null)).containsExactly(SWITCH_STATUS, BACKUP);
+    assertThat(allowedAsReplica(server, null)).containsExactly(SWITCH_STATUS, ANNOUNCE, BACKUP);
     assertThat(grantedLevel(server, null, null)).isEqualTo(AccessLevel.NONE);
   }
 
@@ -326,7 +327,7 @@ final class AccessControlTest {
     GrpcServer server = serve(() -> anyPeer, node);
     server.serveLaggingReplicas(new TreeMap<>());
 
-    assertThat(allowedAsReplica(server, ann)).containsExactly(SWITCH_STATUS, BACKUP);
+    assertThat(allowedAsReplica(server, ann)).containsExactly(SWITCH_STATUS, ANNOUNCE, BACKUP);
     assertThat(allowedAsReplica(server, trusting)).isEmpty();
   }
 
@@ -338,6 +339,6 @@ final class AccessControlTest {
     assertThat(allowedAsReplica(server, ann)).isEmpty();
 
     server.serveLaggingReplicas(new TreeMap<>(Map.of(NodeId.of("ann"), server.endpoint())));
-    assertThat(allowedAsReplica(server, ann)).containsExactly(SWITCH_STATUS, BACKUP);
+    assertThat(allowedAsReplica(server, ann)).containsExactly(SWITCH_STATUS, ANNOUNCE, BACKUP);
   }
 }
