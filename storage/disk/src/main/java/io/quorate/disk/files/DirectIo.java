@@ -54,14 +54,14 @@ public final class DirectIo {
     }
   }
 
-  /** Throws if the file system's blocks are larger than a page, which only I/O reveals. */
+  /** Reads a page and returns its length. That fails if the file system has larger blocks. */
   static int checkAlignment(FileChannel channel) throws IOException {
     return channel.read(SCRATCH_PAGE.duplicate(), 0);
   }
 
   /**
-   * Writes all buffers with one system call, so that the disk receives them together. Returns the
-   * position after them. No other thread may use the channel's position.
+   * Writes all buffers to any channel, normally with one system call, so that the disk receives
+   * them together. Returns the position after them. No other thread may use the channel's position.
    */
   public static long write(FileChannel channel, ByteBuffer[] buffers, long position)
       throws IOException {

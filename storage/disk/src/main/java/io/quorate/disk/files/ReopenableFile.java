@@ -134,8 +134,8 @@ public final class ReopenableFile implements AutoCloseable {
   }
 
   /**
-   * Writes whole pages with one system call. Returns false and writes nothing if they do not fit
-   * into the free direct buffers. The JDK would leak native memory to align a heap buffer.
+   * Writes whole pages. Returns false and writes nothing if they do not fit into the free direct
+   * buffers. The JDK would leak native memory to align a heap buffer.
    */
   public boolean tryWriteDirect(List<ByteBuffer> parts, long position, long bytes)
       throws IOException {

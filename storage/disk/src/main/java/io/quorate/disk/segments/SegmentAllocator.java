@@ -268,7 +268,9 @@ final class SegmentAllocator {
     }
     try {
       return finishAllocation(
-          begun == null ? startAllocation(Math.max(nextSegmentBytes(), bytes)) : begun);
+          begun == null
+              ? startAllocation(Math.max(nextSegmentBytes(), WriteGroupHeader.nextPage(bytes)))
+              : begun);
     } catch (IOException e) {
       if (!DiskSpace.isFull(e)) {
         throw e;
@@ -284,7 +286,7 @@ final class SegmentAllocator {
   private long nextSegmentBytes() {
     long grown =
         lastBytes == 0 ? FIRST_SEGMENT_BYTES : Math.max(SECOND_SEGMENT_BYTES, 2 * lastBytes);
-    long wanted = Math.min(options.segmentBytes(), grown);
+    long wanted = Math.min(options.segmentBytes(), WriteGroupHeader.nextPage(grown));
     long pages =
         space.freeBytesForCommands() / WriteGroupHeader.PAGE_BYTES * WriteGroupHeader.PAGE_BYTES;
     return Math.min(wanted, Math.max(RESERVE_BYTES, pages));
