@@ -313,9 +313,9 @@ public final class StartupPolicy {
   }
 
   /**
-   * Like {@link #defaultMembers(int)}, for a directory with a snapshot. After a switch, joining
-   * would fail if no member had a members file. The snapshot's own members are no alternative,
-   * because the log may have replaced all of them.
+   * Like {@link #defaultMembers(int)}, but returns the configured members after a switch too, if
+   * the snapshot is from the current backend. Joining would fail if no member had a members file.
+   * The snapshot's own members may be outdated, because the log can have replaced them.
    */
   public List<NodeId> defaultMembers(int generation, SnapshotRef snapshot) {
     // If a snapshot is damaged, the previous one may come from S3, which records no voters. The

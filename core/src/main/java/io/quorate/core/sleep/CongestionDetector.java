@@ -54,7 +54,7 @@ public final class CongestionDetector {
     return nowNanos < untilNanos;
   }
 
-  /** Counts a handshake with a live process, until the returned action has run at least once. */
+  /** Counts a handshake on a shared connection, until the returned action has run at least once. */
   public Runnable onHandshake() {
     Object handshake = new Object();
     handshakes.add(handshake);
@@ -62,8 +62,8 @@ public final class CongestionDetector {
   }
 
   /**
-   * Returns true if another replica should not start yet. New groups have no heartbeats, but their
-   * handshakes pile up, and would then time out and be repeated.
+   * Returns true if another replica should not start yet. New groups have no heartbeats whose gaps
+   * could reveal an overload. Their handshakes pile up instead, time out, and are repeated.
    */
   public boolean shouldDelayStart(long nowNanos) {
     return hadGap(nowNanos) || handshakes.size() >= HANDSHAKES_MAX;

@@ -298,7 +298,8 @@ public final class SharedConnector {
         Duration connectTimeout,
         Consumer<Lease> onOpened,
         Consumer<ConnectionFailureReason> onFailure) {
-      Runnable onEnd = isDownForAll() ? () -> {} : loops.congestion().onHandshake();
+      // Attempts to reach a dead process last long, but are no sign of overload.
+      Runnable onEnd = isShared() && problem == null ? loops.congestion().onHandshake() : () -> {};
       loop.execute(() -> {
         forgetRetry();
         timeout = connectTimeout;

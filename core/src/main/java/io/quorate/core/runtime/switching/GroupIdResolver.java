@@ -22,8 +22,8 @@ import org.slf4j.Logger;
  * Gets the group id for a directory that has none, and then lets its replica connect. It asks the
  * configured members over client connections, because a handshake needs the id.
  *
- * <p>A member announces its start and each of its steps, so a creation does not depend on the
- * polls, which a process with thousands of groups must pace.
+ * <p>A member announces its start and the list that it accepts, so a creation does not depend on
+ * the polls, which a process with thousands of groups must pace.
  */
 final class GroupIdResolver implements Actor {
   private static final Logger LOG = ReplicaLogger.of(GroupIdResolver.class);

@@ -42,8 +42,9 @@ final class SwitchStatusPoller {
   /** The peers whose next request waits for neither the interval nor the pacer. */
   private final Set<NodeId> urgent = new TreeSet<>();
 
-  /** The peers that have not answered a request since the latest announcement. */
+  // The peers whose next request is an announcement, and those whose request in flight is one.
   private final Set<NodeId> unannounced = new TreeSet<>();
+  private final Set<NodeId> announcing = new TreeSet<>();
 
   SwitchStatusPoller(ReplicaEnvironment environment, Runnable wake) {
     this.environment = environment;
@@ -70,8 +71,8 @@ final class SwitchStatusPoller {
         byte[] response = call.result();
         statuses.compute(
             peer, (_, _) -> response == null ? null : BackendSwitchStatus.decode(response));
-        if (response != null && !urgent.contains(peer)) {
-          unannounced.remove(peer);
+        if (announcing.remove(peer) && response == null) {
+          unannounced.add(peer);
         }
       }
       if (!calls.containsKey(peer) && urgent.remove(peer)) {
@@ -99,8 +100,11 @@ final class SwitchStatusPoller {
   private void send(NodeId peer, long nowNanos) {
     reservedNanos.remove(peer);
     sentNanos.put(peer, nowNanos);
+    if (unannounced.remove(peer)) {
+      announcing.add(peer);
+    }
     BackendSwitchRequest request =
-        unannounced.contains(peer)
+        announcing.contains(peer)
             ? new BackendSwitchRequest.Announce()
             : new BackendSwitchRequest.Status();
     calls.put(

@@ -20,8 +20,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class BackendSwitchStatusTest {
-  @Test
-  void encodesTheReportOfTheReplica() {
+  static BackendSwitchStatus status() {
     var roster =
         new Roster(
             new GroupView(5, Configuration.ofVoters(List.of(NodeId.of("n2")))),
@@ -37,10 +36,12 @@ class BackendSwitchStatusTest {
             roster,
             true,
             List.of("b:1"));
-    var status =
-        new BackendSwitchStatus(
-            report, 1, new BackendSpec("raft", ""), Phase.ACTIVE, null, roster.members(), null, "");
+    return new BackendSwitchStatus(
+        report, 1, new BackendSpec("raft", ""), Phase.ACTIVE, null, roster.members(), null, "");
+  }
 
-    assertThat(BackendSwitchStatus.decode(status.encode())).isEqualTo(status);
+  @Test
+  void encodesTheReportOfTheReplica() {
+    assertThat(BackendSwitchStatus.decode(status().encode())).isEqualTo(status());
   }
 }

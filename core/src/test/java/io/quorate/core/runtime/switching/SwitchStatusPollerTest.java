@@ -1,0 +1,95 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.switching;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.port.Gateway;
+import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.runtime.switching.BackendSwitchRequest.Announce;
+import io.quorate.core.runtime.switching.BackendSwitchRequest.Status;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class SwitchStatusPollerTest {
+  private static final long SECOND = 1_000_000_000;
+
+  private final List<BackendSwitchRequest> requests = new ArrayList<>();
+  private final List<ReplySink> sinks = new ArrayList<>();
+  private final Gateway peer =
+      fake(
+          Gateway.class,
+          (_, method, arguments) -> {
+            if (method.getName().equals("ask")) {
+              requests.add(BackendSwitchRequest.decode((byte[]) arguments[1]));
+              sinks.add((ReplySink) arguments[2]);
+            }
+            return null;
+          });
+  private final SwitchStatusPoller poller =
+      new SwitchStatusPoller(
+          fake(
+              ReplicaEnvironment.class,
+              (_, method, _) -> method.getName().equals("peers") ? List.of(NodeId.of("n2")) : peer),
+          () -> {});
+
+  private static <T> T fake(Class<T> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+
+  /** Polls in a process whose pacer delays each request by a minute. */
+  private void pollAt(long seconds) {
+    poller.poll(GroupIdentity.UNKNOWN, seconds * SECOND, SECOND, () -> 60 * SECOND);
+  }
+
+  private void respond() {
+    sinks.getLast().done(0, 0, 0, BackendSwitchStatusTest.status().encode());
+  }
+
+  @Test
+  void announcementDoesNotWaitForThePacer() {
+    pollAt(0);
+    assertThat(requests).isEmpty();
+
+    poller.announce();
+    pollAt(0);
+    assertThat(requests).containsExactly(new Announce());
+  }
+
+  @Test
+  void announcementsThatCrossAreNotRepeated() {
+    poller.announce();
+    pollAt(0);
+    poller.hurry();
+    respond();
+    pollAt(0);
+
+    assertThat(requests).containsExactly(new Announce(), new Status());
+  }
+
+  @Test
+  void changeDuringARequestIsAnnouncedAfterIt() {
+    poller.announce();
+    pollAt(0);
+    poller.announce();
+    respond();
+    pollAt(0);
+
+    assertThat(requests).containsExactly(new Announce(), new Announce());
+  }
+
+  @Test
+  void lostAnnouncementIsRepeatedAtThePaceOfPolls() {
+    poller.announce();
+    List.of(0L, 10L, 20L).forEach(this::pollAt);
+    assertThat(requests).hasSize(1);
+
+    pollAt(80);
+    assertThat(requests).containsExactly(new Announce(), new Announce());
+  }
+}
