@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the commands of all callers into batches. There is no linger time: the open batch grows
- * while the protocol's pipeline is full, and is proposed as soon as there is capacity.
+ * while earlier ones are in flight, until the replica loop takes it.
  *
  * <p>Any thread may append, and the replica loop removes batches. The lock is held for at most the
  * time needed to copy one command.

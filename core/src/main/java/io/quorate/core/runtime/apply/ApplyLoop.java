@@ -2,6 +2,7 @@
 
 package io.quorate.core.runtime.apply;
 
+import io.quorate.api.Role;
 import io.quorate.core.apply.FatalApplyException;
 import io.quorate.core.events.WatchRequestQueue;
 import io.quorate.core.port.Actor;
@@ -32,6 +33,7 @@ public final class ApplyLoop implements Actor {
   private final SnapshotManager snapshots;
   private final ReplyBuffer replies;
   private final SharedState shared;
+  private final Supplier<RoleChange> role;
   private final BiConsumer<Task.Request, Now> requests = this::serve;
 
   /**
@@ -49,6 +51,7 @@ public final class ApplyLoop implements Actor {
       Runnable onSealed,
       Runnable onEffects) {
     this.shared = shared;
+    this.role = role;
     replies = new ReplyBuffer(shared);
     snapshots = new SnapshotManager(shared, writer, health.verifier(), onSealed);
     applier = new EntryApplier(shared, health, replies, snapshots, onEffects);
@@ -88,7 +91,9 @@ public final class ApplyLoop implements Actor {
     replies.flush();
     applier.publish();
     due = Math.min(due, reads.deadlineNanos());
-    more |= shared.tasks.setWaitingCalls(/* value= */ due != Long.MAX_VALUE);
+    if (shared.tasks.setWaitingCalls(due != Long.MAX_VALUE) && role.get().role() != Role.LEADER) {
+      shared.queue.wake(); // A follower may hold back entries, or not know that they are committed.
+    }
     due = Math.min(due, Math.min(timers.turn(now), snapshots.turn(now)));
     due = Math.min(due, backlog.retryNanos());
     return more ? now.monotonicNanos() : due;

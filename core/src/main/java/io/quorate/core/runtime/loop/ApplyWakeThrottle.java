@@ -31,8 +31,8 @@ final class ApplyWakeThrottle {
   }
 
   /**
-   * Returns the latest time to call {@link #takeWakeUp} again. It leaves time for the next entry to
-   * cause that call, which saves the wake-ups of a timer.
+   * Returns the latest time to call {@link #takeWakeUp} again. It is later than necessary, so that
+   * a busy replica makes that call for its next entry, and needs no timer.
    */
   long deadlineNanos() {
     return pending ? nextNanos + INTERVAL_NANOS : Long.MAX_VALUE;

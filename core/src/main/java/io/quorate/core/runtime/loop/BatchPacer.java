@@ -17,7 +17,7 @@ final class BatchPacer {
 
   private static final long FAST_COMMIT_NANOS = 2_000_000;
 
-  /** How long one fast commit counts. Under load, most commits take longer than the link needs. */
+  /** How long pacing stays on after a fast commit, because queues slow most commits under load. */
   private static final long FAST_MEMORY_NANOS = 100_000_000;
 
   private record InFlight(long slot, int commands, long proposedNanos) {}

@@ -119,6 +119,11 @@ final class PendingRequests {
     return readsGathered > READS_PER_TURN_MAX;
   }
 
+  /** Starts a read without a caller, for which the leader sends heartbeats with its commit slot. */
+  void requestCommitSlot(ReplicaCore core, Now now, Effects out) {
+    core.step(new Event.ReadRequested(nextId++, ReadConsistency.LINEARIZABLE), now, out);
+  }
+
   private static void addToGroup(
       PendingReadRequest call, Map<ReadConsistency, List<PendingReadRequest>> groups) {
     groups.computeIfAbsent(call.consistency(), mode -> new ArrayList<>()).add(call);
@@ -131,7 +136,7 @@ final class PendingRequests {
   void answerReads(long readId, long slot, long freshUntilNanos, long maxEpoch) {
     List<PendingReadRequest> group = reads.remove(readId);
     if (group == null) {
-      return; // These reads have already timed out.
+      return; // These reads have already timed out, or have no caller.
     }
     boolean leads = maxEpoch != PendingReadRequest.ANY_EPOCH;
     boolean awaitsLog =

@@ -44,6 +44,7 @@ public final class ReplicaLoop implements Actor {
   private final ClockMonitor clocks;
   private final ElectionCommandBuffer electionBuffer = new ElectionCommandBuffer();
   private final EarlyElectionTrigger earlyElection = new EarlyElectionTrigger();
+  private final CommitPoller commitPoller = new CommitPoller();
 
   private volatile boolean clientCommandSeen;
   private long appliedSeen;
@@ -216,6 +217,10 @@ public final class ReplicaLoop implements Actor {
     due = Math.min(due, maintenance.beforeProposals(now, out.role(), core.log()));
     commits.propose(held || backlogged, core, now, out);
     due = Math.min(due, earlyElection.turn(core, out.role(), now));
+    if (commitPoller.takePoll(awaitedSlot(), now.monotonicNanos())) {
+      calls.requestCommitSlot(core, now, out);
+    }
+    due = Math.min(due, commitPoller.deadlineNanos());
     if (clientCommandSeen) {
       clientCommandSeen = false;
       core.onClientRequest(now);
@@ -254,6 +259,20 @@ public final class ReplicaLoop implements Actor {
     }
     due = Math.min(due, Math.min(out.deadlineNanos(core), electionBuffer.deadlineNanos()));
     return Math.min(due, calls.expireReads(now));
+  }
+
+  /** Returns a follower's last slot if calls wait for its commit, and otherwise 0. */
+  private long awaitedSlot() {
+    long last = core.log().lastSlot();
+    boolean awaited =
+        shared.tasks.hasWaitingCalls()
+            && last > commits.committedSlot()
+            && out.role().role() != Role.LEADER
+            && out.role().leader() != null
+            && !core.isAsleep()
+            // A read would cost a request to the object store.
+            && !shared.components.backend().needs().objects();
+    return awaited ? last : 0;
   }
 
   private boolean stepMessages(Now now) {

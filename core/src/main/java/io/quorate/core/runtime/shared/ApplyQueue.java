@@ -190,15 +190,14 @@ public final class ApplyQueue {
   /**
    * Records whether reads, watches or retries wait for entries. Called by the apply loop.
    *
-   * @return true if the apply loop needs another turn, because entries may have been queued without
-   *     a wake-up just before
+   * @return true if they have just begun to wait
    */
-  public boolean setWaitingCalls(boolean value) {
-    if (waitingCalls == value) {
+  public boolean setWaitingCalls(boolean waiting) {
+    if (waitingCalls == waiting) {
       return false;
     }
-    waitingCalls = value;
-    return value && backlogBytes.get() != 0;
+    waitingCalls = waiting;
+    return waiting;
   }
 
   public boolean hasWaitingCalls() {

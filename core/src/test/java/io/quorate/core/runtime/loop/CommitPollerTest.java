@@ -1,0 +1,36 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.loop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.function.LongUnaryOperator;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+final class CommitPollerTest {
+  /** Returns the milliseconds of the polls, given the awaited slot in each millisecond. */
+  private static List<Long> polls(LongUnaryOperator awaitedSlot) {
+    var poller = new CommitPoller();
+    return LongStream.range(0, 1000)
+        .filter(millis -> poller.takePoll(awaitedSlot.applyAsLong(millis), millis * 1_000_000))
+        .boxed()
+        .toList();
+  }
+
+  @Test
+  void entryThatIsNeverCommittedCausesFewPolls() {
+    assertThat(polls(_ -> 7)).containsExactly(2L, 6L, 14L, 30L);
+  }
+
+  @Test
+  void pollsEndWithTheCommit() {
+    assertThat(polls(millis -> millis < 4 ? 7 : 0)).containsExactly(2L);
+  }
+
+  @Test
+  void steadyEntriesNeedNoPolls() {
+    assertThat(polls(millis -> millis + 1)).isEmpty();
+  }
+}
