@@ -27,6 +27,7 @@ import org.slf4j.Logger;
  */
 final class GroupIdResolver implements Actor {
   private static final Logger LOG = ReplicaLogger.of(GroupIdResolver.class);
+  private static final long NOT_STARTED = Long.MAX_VALUE;
   private static final long POLL_NANOS_MIN = 5_000_000;
   private static final long POLL_NANOS_MAX = 500_000_000;
 
@@ -43,7 +44,7 @@ final class GroupIdResolver implements Actor {
   private final SwitchStatusPoller peers;
   private final AtomicBoolean peerChanged = new AtomicBoolean();
   private List<IdentityReport> lastReports = List.of();
-  private long changedNanos = Long.MAX_VALUE;
+  private long changedNanos = NOT_STARTED;
   private @Nullable String loggedReason;
 
   GroupIdResolver(
@@ -54,7 +55,6 @@ final class GroupIdResolver implements Actor {
     this.replica = replica;
     members = replica.components().storage().members();
     peers = new SwitchStatusPoller(environment, waker::wake);
-    peers.announce();
   }
 
   /** Records that a member has announced a change. Thread-safe. */
@@ -78,7 +78,10 @@ final class GroupIdResolver implements Actor {
       return Long.MAX_VALUE;
     }
     long nowNanos = now.monotonicNanos();
-    changedNanos = Math.min(changedNanos, nowNanos);
+    if (changedNanos == NOT_STARTED) {
+      changedNanos = nowNanos;
+      peers.announce();
+    }
     if (peerChanged.getAndSet(false)) {
       changedNanos = nowNanos;
       peers.hurry();
