@@ -9,7 +9,6 @@ import io.quorate.api.Session;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
-import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.Seat;
@@ -19,6 +18,7 @@ import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.fake.FixedLeaderBackend;
 import io.quorate.sim.fake.FixedLeaderBackend.InjectedBug;
+import io.quorate.sim.oracle.ForwardingBackend;
 import io.quorate.sim.trace.TraceLog;
 import io.quorate.sim.world.World;
 import java.util.Objects;
@@ -29,25 +29,19 @@ import org.junit.jupiter.api.Test;
 final class BackendRequirementsTest {
 
   /** A backend that requires a snapshot every five slots. */
-  private record FrequentSnapshotBackend(Backend delegate) implements Backend {
+  private static final class FrequentSnapshotBackend extends ForwardingBackend {
+    FrequentSnapshotBackend(Backend backend) {
+      super(backend);
+    }
+
     @Override
     public Needs needs() {
       return new Needs(false, 0, 0, 5, false);
     }
 
     @Override
-    public String name() {
-      return delegate.name();
-    }
-
-    @Override
     public ReplicaCore core(Seat seat) {
-      return delegate.core(seat);
-    }
-
-    @Override
-    public MessageCodec codec() {
-      return delegate.codec();
+      return backend.core(seat);
     }
   }
 
@@ -67,8 +61,9 @@ final class BackendRequirementsTest {
     Session session = get(world, client.openSession());
     for (int i = 0; i < 20; i++) {
       get(world, session.submit(ContractTestStateMachine.bytes("add x 1")));
+      // A follower applies close entries together, and checks the interval only afterwards.
+      world.runUntil(() -> false, world.now() + 50_000_000L);
     }
-    world.runUntil(() -> false, world.now() + 1_000_000_000L);
     for (SimNode node : cluster.nodes()) {
       ReplicaReport report = Objects.requireNonNull(node.report());
       assertThat(report.counters().get("snapshots_taken")).isBetween(3L, 5L);
