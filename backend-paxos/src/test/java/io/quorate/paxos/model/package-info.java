@@ -10,7 +10,4 @@
  *
  * <p>Starting point: {@link io.quorate.paxos.model.RefinementTest}.
  */
-@NullMarked
 package io.quorate.paxos.model;
-
-import org.jspecify.annotations.NullMarked;

@@ -9,7 +9,4 @@
  *
  * <p>Starting point: {@link io.quorate.raft.model.RefinementTest}.
  */
-@NullMarked
 package io.quorate.raft.model;
-
-import org.jspecify.annotations.NullMarked;

@@ -16,7 +16,4 @@
  *
  * <p>Starting point: {@link io.quorate.s3.model.ModelBounds}.
  */
-@NullMarked
 package io.quorate.s3.model;
-
-import org.jspecify.annotations.NullMarked;

@@ -7,7 +7,4 @@
  *
  * <p>Starting point: {@link io.quorate.s3.refinement.RefinementTest}.
  */
-@NullMarked
 package io.quorate.s3.refinement;
-
-import org.jspecify.annotations.NullMarked;

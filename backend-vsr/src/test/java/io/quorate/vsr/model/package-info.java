@@ -9,7 +9,4 @@
  *
  * <p>Starting point: {@link io.quorate.vsr.model.RefinementTest}.
  */
-@NullMarked
 package io.quorate.vsr.model;
-
-import org.jspecify.annotations.NullMarked;

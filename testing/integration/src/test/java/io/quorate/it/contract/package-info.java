@@ -6,7 +6,4 @@
  *
  * <p>Starting point: {@link io.quorate.it.contract.AbstractReplicatedLogTest}.
  */
-@NullMarked
 package io.quorate.it.contract;
-
-import org.jspecify.annotations.NullMarked;

@@ -6,7 +6,4 @@
  *
  * <p>Starting point: {@link io.quorate.it.process.MultiProcessCluster}.
  */
-@NullMarked
 package io.quorate.it.process;
-
-import org.jspecify.annotations.NullMarked;
