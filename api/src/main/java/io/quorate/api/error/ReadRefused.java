@@ -28,11 +28,7 @@ public final class ReadRefused extends ConsensusException {
     VERSION_NOT_ACTIVE,
     /** The caller's codec cannot decode the result of the query. */
     MALFORMED_RESULT,
-    /**
-     * The group's configuration, state or release does not allow the call. Replicas of earlier
-     * releases also report a missing permission, a malformed command and an inactive version this
-     * way.
-     */
+    /** The group's configuration, state or release does not allow the call. */
     UNSUPPORTED
   }
 

@@ -22,23 +22,7 @@ import io.quorate.paxos.backend.PaxosBackend;
 import java.time.Duration;
 
 /**
- * The plugin that reads the configuration section {@code quorate.paxos}:
- *
- * <pre>
- * election-timeout = 150 ms .. 300 ms  time without a leader before starting phase 1
- * election-timeout-max = 3 s         limit of the adaptive election timeout
- * heartbeat-interval = 50 ms
- * disk-stall-timeout = 2 s
- * accept-quorum = 0                  phase 2 quorum size; 0: a majority
- * lease-reads = false                serve LEASE reads without contacting a quorum
- * clock-drift-max-permille = 10      maximum clock rate difference; shortens the lease
- * accept-size-max = 1 MiB            maximum size of a catch-up message
- * out-of-order-bytes-max = 24 KiB    size of the buffer for out-of-order entries
- * batches-in-flight-max = 32
- * uncommitted-bytes-max = 16 MiB
- * log-window = 4 MiB
- * snapshot-chunk = 1 MiB
- * </pre>
+ * The plugin that reads the configuration section {@code quorate.paxos}.
  *
  * @hidden
  */

@@ -16,11 +16,6 @@ public sealed interface PaxosMessage extends ProtocolMessage {
   long ballot();
 
   @Override
-  default String name() {
-    return getClass().getSimpleName();
-  }
-
-  @Override
   default boolean mayOvertake() {
     return true;
   }

@@ -15,11 +15,6 @@ import org.jspecify.annotations.Nullable;
  * reflects only the sender's state at the time it was sent.
  */
 public sealed interface RaftMessage extends ProtocolMessage {
-  @Override
-  default String name() {
-    return getClass().getSimpleName();
-  }
-
   /** The sender's current term. */
   long term();
 

@@ -41,9 +41,6 @@ final class CommandRetryTest {
     public void refused(long tag, Refusal refusal) {
       replies.add(refusal.code() + (refusal.text().isEmpty() ? "" : " " + refusal.text()));
     }
-
-    @Override
-    public void flush() {}
   }
 
   private final Scenario s = Scenario.of(RaftWorlds.with(RaftConfig.defaults())).seed(7).start();

@@ -12,11 +12,6 @@ import java.util.Map;
  * in the bucket, so its correctness does not depend on their delivery.
  */
 public sealed interface S3Message extends ProtocolMessage {
-  @Override
-  default String name() {
-    return getClass().getSimpleName();
-  }
-
   /** Returns the latest epoch known to the sender. A leader sends the epoch that it owns. */
   long epoch();
 

@@ -50,9 +50,6 @@ final class NonLeaderRepliesTest extends S3ScenarioTestBase {
     }
 
     @Override
-    public void flush() {}
-
-    @Override
     public boolean isBackedUp() {
       return backedUp;
     }

@@ -22,26 +22,7 @@ import io.quorate.vsr.backend.VsrBackend;
 import java.time.Duration;
 
 /**
- * The plugin that reads the configuration section {@code quorate.vsr}:
- *
- * <pre>
- * view-change-timeout = 300 ms       randomized between half and the full value
- * heartbeat-interval = 50 ms
- * disk-stall-timeout = 2 s
- * idle-heartbeat-delay = 0 s         extra heartbeat delay while idle; 0: none
- * replication-quorum = 0             0: a majority
- * view-change-quorum = 0             0: smallest safe size; the quorums must intersect
- * lease-reads = false
- * clock-drift-max-permille = 10
- * clock-tolerance = 500 ms
- * prepare-size-max = 1 MiB           maximum size of a reply to a lagging replica
- * out-of-order-bytes-max = 16 MiB    size of a backup's buffer for out-of-order ops
- * batches-in-flight-max = 32
- * uncommitted-bytes-max = 16 MiB
- * log-window = 4 MiB
- * snapshot-chunk = 1 MiB
- * retain-slots = 1024
- * </pre>
+ * The plugin that reads the configuration section {@code quorate.vsr}.
  *
  * @hidden
  */

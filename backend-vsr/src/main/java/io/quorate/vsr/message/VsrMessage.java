@@ -24,11 +24,6 @@ public sealed interface VsrMessage extends ProtocolMessage {
   long view();
 
   @Override
-  default String name() {
-    return getClass().getSimpleName();
-  }
-
-  @Override
   default boolean mayOvertake() {
     return !bringsEntries();
   }

@@ -22,7 +22,6 @@ import io.quorate.vsr.message.VsrMessage.StateChunk;
 import io.quorate.vsr.protocol.group.GroupConfiguration;
 import io.quorate.vsr.protocol.log.VsrLog;
 import io.quorate.vsr.protocol.recovery.LogTailRecovery;
-import io.quorate.vsr.protocol.replication.Backup;
 import io.quorate.vsr.protocol.statetransfer.CheckpointCompactor;
 import io.quorate.vsr.protocol.statetransfer.OpFetcher;
 import io.quorate.vsr.protocol.statetransfer.OpRepair;

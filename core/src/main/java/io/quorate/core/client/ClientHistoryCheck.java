@@ -135,8 +135,5 @@ public final class ClientHistoryCheck {
     public void refused(long tag, Refusal refusal) {
       reading = false;
     }
-
-    @Override
-    public void flush() {}
   }
 }

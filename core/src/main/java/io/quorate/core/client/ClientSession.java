@@ -61,9 +61,6 @@ final class ClientSession implements Session, ClientTimer.Task {
     }
 
     @Override
-    public void flush() {}
-
-    @Override
     public Object client() {
       return scheduler;
     }

@@ -99,9 +99,6 @@ final class EventWatch implements Watch {
       refusal = reason;
       wakeups.release();
     }
-
-    @Override
-    public void flush() {}
   }
 
   EventWatch(LogClient client, GatewayDirectory directory, Origin from, GroupHistory history) {

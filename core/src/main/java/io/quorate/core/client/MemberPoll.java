@@ -91,7 +91,4 @@ final class MemberPoll implements Gateway.ReplySink {
       onChange.run();
     }
   }
-
-  @Override
-  public void flush() {}
 }

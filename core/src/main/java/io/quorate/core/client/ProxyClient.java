@@ -110,9 +110,6 @@ public record ProxyClient(
     public void refused(long tag, Refusal refusal) {
       response.completeExceptionally(ClientErrorMapper.ofRead(refusal));
     }
-
-    @Override
-    public void flush() {}
   }
 
   /**

@@ -319,9 +319,6 @@ final class RetryingCall<T> extends PendingCall<T> implements ReplySink, ClientT
   }
 
   @Override
-  public void flush() {}
-
-  @Override
   public Object client() {
     return scheduler;
   }

@@ -30,8 +30,8 @@ public interface Gateway {
     /** Called when the request fails or is rejected. */
     void refused(long tag, Refusal refusal);
 
-    /** Called after the last response of a batch. */
-    void flush();
+    /** Called after the last response of a batch, for a sink that buffers them. */
+    default void flush() {}
 
     /** Identifies the client, so that clients get equal shares under overload. */
     default Object client() {

@@ -42,9 +42,6 @@ public final class ReplyUtils {
       public void refused(long tag, Refusal refusal) {
         onRefusal.accept(refusal);
       }
-
-      @Override
-      public void flush() {}
     };
   }
 }

@@ -6,7 +6,9 @@ package io.quorate.core.protocol;
 public interface ProtocolMessage {
 
   /** Returns the name of the message type, for traces and counters. */
-  String name();
+  default String name() {
+    return getClass().getSimpleName();
+  }
 
   /**
    * Returns true if the message carries log entries. A replica with a full disk cannot store them.

@@ -15,11 +15,6 @@ public record ServingReport(ServingState state, long slot) implements ProtocolMe
   }
 
   @Override
-  public String name() {
-    return "ServingReport";
-  }
-
-  @Override
   public boolean mayOvertake() {
     return true;
   }

@@ -24,11 +24,6 @@ public record IndirectPing(Hop hop, NodeId target) implements ProtocolMessage {
   }
 
   @Override
-  public String name() {
-    return "IndirectPing";
-  }
-
-  @Override
   public boolean mayOvertake() {
     return true;
   }

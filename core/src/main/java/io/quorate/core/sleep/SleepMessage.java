@@ -14,23 +14,12 @@ public sealed interface SleepMessage extends ProtocolMessage {
 
   /**
    * Announces that the leader of {@code epoch}, whose log ends at {@code slot}, has stopped its
-   * regular heartbeats. A recovering follower sends it to that leader to offer to sleep. Earlier
-   * releases answer the offer with {@link Wake}.
+   * regular heartbeats. A recovering follower sends it to that leader to offer to sleep.
    *
    * @param roundTripNanos how long the slowest follower took to answer a heartbeat
    */
-  record Sleep(long epoch, long slot, long roundTripNanos) implements SleepMessage {
-    @Override
-    public String name() {
-      return "Sleep";
-    }
-  }
+  record Sleep(long epoch, long slot, long roundTripNanos) implements SleepMessage {}
 
   /** Asks the receiver to resume its heartbeats or its election timer. */
-  record Wake() implements SleepMessage {
-    @Override
-    public String name() {
-      return "Wake";
-    }
-  }
+  record Wake() implements SleepMessage {}
 }

@@ -58,12 +58,7 @@ public sealed interface VerificationMessage extends ProtocolMessage {
    *
    * @param version the highest version that the sender's state machine supports
    */
-  record NewestSnapshot(long slot, long checksum, int version) implements VerificationMessage {
-    @Override
-    public String name() {
-      return "NewestSnapshot";
-    }
-  }
+  record NewestSnapshot(long slot, long checksum, int version) implements VerificationMessage {}
 
   @Override
   default boolean mayOvertake() {

@@ -44,9 +44,6 @@ class WatchRequestQueueTest {
         }
 
         @Override
-        public void flush() {}
-
-        @Override
         public boolean isBackedUp() {
           return pages.size() >= pagesMax;
         }

@@ -26,12 +26,7 @@ final class PeerMessageCodecTest {
   private static final Response RESPONSE =
       new Response(REQUEST, List.of(new ResultHashSample(2, -5)), 6, new StateDigest(4, 3, 7));
 
-  private record Heartbeat(int bytes) implements ProtocolMessage {
-    @Override
-    public String name() {
-      return "Heartbeat";
-    }
-  }
+  private record Heartbeat(int bytes) implements ProtocolMessage {}
 
   private static final class BackendCodec implements MessageCodec {
     @Override

@@ -12,8 +12,8 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Seat;
+import io.quorate.core.runtime.loop.ForwardingCore;
 import io.quorate.sim.oracle.ForwardingBackend;
-import io.quorate.sim.oracle.ForwardingCore;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 

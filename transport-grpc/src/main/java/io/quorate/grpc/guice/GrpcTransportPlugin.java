@@ -24,21 +24,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The plugin for the {@code grpc} transport.
- *
- * <pre>{@code
- * quorate.grpc {
- *   peer-queue = 64 MiB           # send queue limit per peer
- *   message = 80 MiB              # largest message accepted; entries and results must fit
- *   reconnect = 20 ms .. 1 s      # reconnect backoff
- *   resolve-timeout = 5 min       # how long a replica waits for its own host name
- *   client-certificates = true    # with TLS, reject clients without a certificate
- *   token-file = shop.token       # the client's token; see AccessConfigParser
- *   plain-tokens = false          # whether tokens may be sent and accepted without TLS
- * }
- * }</pre>
- */
+/** The plugin for the {@code grpc} transport, which reads the section {@code quorate.grpc}. */
 public final class GrpcTransportPlugin implements TransportPlugin {
   private static final DataSize MIB = new DataSize(1 << 20);
 

@@ -4,9 +4,7 @@ package io.quorate.core.runtime.loop;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
-import io.quorate.core.group.GroupView;
 import io.quorate.core.log.DurableState;
-import io.quorate.core.log.LogView;
 import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Event;
@@ -15,7 +13,6 @@ import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.Seat;
-import io.quorate.core.protocol.ServingView;
 import io.quorate.core.sleep.PeerSignal;
 import io.quorate.core.sleep.SleepMessage;
 import java.util.ArrayList;
@@ -34,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the replica loop, unless a method states otherwise.
  */
-public final class SleepingCore implements ReplicaCore {
+public final class SleepingCore extends ForwardingCore {
   private static final long QUIET_NANOS = 1_000_000_000;
   private static final long CONGESTED_QUIET_NANOS = 100_000_000;
   private static final long SLOW_HEARTBEAT_MIN_NANOS = 20_000_000_000L;
@@ -52,7 +49,6 @@ public final class SleepingCore implements ReplicaCore {
    */
   private static final long WARM_UP_NANOS = 6_500_000_000L;
 
-  private final ReplicaCore core;
   private final NodeId self;
   private final Transport transport;
   private final OutputDispatcher dispatcher;
@@ -112,7 +108,7 @@ public final class SleepingCore implements ReplicaCore {
       OutputDispatcher dispatcher,
       Runnable wakeLoop,
       TickThrottle throttle) {
-    this.core = core;
+    super(core);
     this.self = seat.self();
     this.transport = transport;
     this.dispatcher = dispatcher;
@@ -503,50 +499,5 @@ public final class SleepingCore implements ReplicaCore {
     activityNanos = now.monotonicNanos();
     transport.setAwake(true);
     core.restore(state, now, out);
-  }
-
-  @Override
-  public void restoreMembers(GroupView committed) {
-    core.restoreMembers(committed);
-  }
-
-  @Override
-  public void onClientRequest(Now now) {
-    core.onClientRequest(now);
-  }
-
-  @Override
-  public void expediteElection(Now now) {
-    core.expediteElection(now);
-  }
-
-  @Override
-  public void gathered(int commands) {
-    core.gathered(commands);
-  }
-
-  @Override
-  public boolean saturated(boolean full, Now now) {
-    return core.saturated(full, now);
-  }
-
-  @Override
-  public String withoutRoom() {
-    return core.withoutRoom();
-  }
-
-  @Override
-  public LogView log() {
-    return core.log();
-  }
-
-  @Override
-  public ReplicaStatus status() {
-    return core.status();
-  }
-
-  @Override
-  public void onServingChanged(ServingView view) {
-    core.onServingChanged(view);
   }
 }

@@ -52,7 +52,4 @@ final class MachineDescriptionProposer implements ReplySink {
   public void refused(long tag, Refusal refusal) {
     proposedIndex = 0;
   }
-
-  @Override
-  public void flush() {}
 }

@@ -373,11 +373,6 @@ public final class Replica implements AutoCloseable {
     return halt.isBucketLoss();
   }
 
-  /** Returns true if the protocol is recovering lost data, or was doing so when it stopped. */
-  public boolean isRecovering() {
-    return loop.status().role() == Role.RECOVERING;
-  }
-
   /** Returns true if this replica is the leader or is connected to the leader. */
   public boolean canReachLeader() {
     RoleChange current = role();
@@ -395,19 +390,9 @@ public final class Replica implements AutoCloseable {
         || shared.group.latest().quorumHolds(components.seat().self()::equals);
   }
 
-  /** Returns the protocol's current epoch. */
-  public long epoch() {
-    return loop.status().epoch();
-  }
-
   /** Returns the last slot in the log, which may not be committed. */
   public long lastSlot() {
     return loop.status().lastSlot();
-  }
-
-  /** Returns the last slot that is known to be committed. */
-  public long commitSlot() {
-    return loop.status().commitSlot();
   }
 
   /** Returns the last applied slot. */

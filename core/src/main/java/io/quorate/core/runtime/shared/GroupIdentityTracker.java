@@ -231,7 +231,4 @@ public final class GroupIdentityTracker implements ReplySink {
   public void refused(long tag, Refusal refusal) {
     inFlight = false;
   }
-
-  @Override
-  public void flush() {}
 }

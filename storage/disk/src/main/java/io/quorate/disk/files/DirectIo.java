@@ -47,16 +47,11 @@ public final class DirectIo {
   /** Returns true if a file can be opened for direct I/O in single pages. */
   public static boolean isSupported(Path file) {
     try (FileChannel channel = FileChannel.open(file, options())) {
-      checkAlignment(channel);
+      channel.read(SCRATCH_PAGE.duplicate(), 0); // Fails if the file system has larger blocks.
       return true;
     } catch (IOException | UnsupportedOperationException e) {
       return false; // I/O through the page cache reports any real fault.
     }
-  }
-
-  /** Reads a page and returns its length. That fails if the file system has larger blocks. */
-  static int checkAlignment(FileChannel channel) throws IOException {
-    return channel.read(SCRATCH_PAGE.duplicate(), 0);
   }
 
   /**

@@ -72,18 +72,16 @@ public final class ReopenableFile implements AutoCloseable {
    * file system that has no direct I/O, or whose blocks are larger than a page.
    */
   public @Nullable ReopenableFile openDirect(Opener directOpener) {
-    ReopenableFile direct = null;
     try {
-      direct = new ReopenableFile(path, directOpener);
-      direct.use(DirectIo::checkAlignment);
-      if (Objects.equals(fileKey, direct.fileKey)) {
-        return direct;
+      if (DirectIo.isSupported(path)) {
+        var direct = new ReopenableFile(path, directOpener);
+        if (Objects.equals(fileKey, direct.fileKey)) {
+          return direct;
+        }
+        direct.close();
       }
-    } catch (IOException | UnsupportedOperationException e) {
+    } catch (IOException e) {
       // The caller uses this instance instead, which reports any real fault.
-    }
-    if (direct != null) {
-      direct.close();
     }
     return null;
   }

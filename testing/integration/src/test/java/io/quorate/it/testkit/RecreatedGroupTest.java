@@ -76,9 +76,6 @@ public class RecreatedGroupTest {
       public void refused(long tag, Refusal refusal) {
         future.completeExceptionally(new AssertionError(refusal));
       }
-
-      @Override
-      public void flush() {}
     };
   }
 

@@ -20,7 +20,4 @@ public record FutureReplySink(CompletableFuture<byte[]> result) implements Reply
   public void refused(long tag, Refusal refusal) {
     result.completeExceptionally(new AssertionError(refusal.toString()));
   }
-
-  @Override
-  public void flush() {}
 }

@@ -105,9 +105,6 @@ public interface SlowReaderContract {
     }
 
     @Override
-    public void flush() {}
-
-    @Override
     public boolean isBackedUp() {
       return results >= resultsMax;
     }

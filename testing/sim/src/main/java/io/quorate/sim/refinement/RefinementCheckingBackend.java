@@ -11,7 +11,7 @@ import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.Seat;
-import io.quorate.sim.oracle.ForwardingCore;
+import io.quorate.core.runtime.loop.ForwardingCore;
 
 /** Wraps a backend and checks every step of every replica against a specification. */
 public record RefinementCheckingBackend(Backend backend, Explainer checker) implements Backend {

@@ -165,8 +165,5 @@ final class AddressConnection extends SimGateway implements ReplicaConnector.Con
         });
       }
     }
-
-    @Override
-    public void flush() {}
   }
 }

@@ -85,9 +85,6 @@ final class ServerConnection implements ReplySink {
     return call;
   }
 
-  @Override
-  public void flush() {}
-
   /**
    * Fails all pending calls because the replica is down. The notifications may be delayed or lost.
    */

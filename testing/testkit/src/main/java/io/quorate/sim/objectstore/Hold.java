@@ -5,7 +5,6 @@ package io.quorate.sim.objectstore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Intercepts selected requests before they are executed, so that a test controls their timing and
@@ -28,11 +27,6 @@ public final class Hold {
   /** Returns the held requests in sending order. */
   public List<SimRequest> caught() {
     return new ArrayList<>(caught);
-  }
-
-  /** Returns the first held request, or null if there is none. */
-  public @Nullable SimRequest first() {
-    return caught.isEmpty() ? null : caught.getFirst();
   }
 
   /** Returns true if any request is held. */

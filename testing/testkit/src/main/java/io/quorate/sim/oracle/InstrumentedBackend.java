@@ -9,6 +9,7 @@ import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.Seat;
+import io.quorate.core.runtime.loop.ForwardingCore;
 import java.util.function.Consumer;
 
 /** A backend that reports every protocol input and output to an observer. */

@@ -388,14 +388,6 @@ public final class Scenario {
     }
   }
 
-  /** Runs until a replica has committed its whole log. */
-  public void untilCommitted(SimNode node) {
-    until(
-        () -> node.commitSlot() == node.disk().lastSlot(),
-        DEFAULT_TIMEOUT,
-        node.id() + " commits its log");
-  }
-
   /** Runs until all remaining members follow one leader and have the same state. */
   public void untilEqual() {
     until(

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.sim.oracle;
+package io.quorate.core.runtime.loop;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupView;

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.vsr.protocol.replication;
+package io.quorate.vsr.protocol;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.check.Check;
@@ -26,7 +26,7 @@ import io.quorate.vsr.protocol.viewchange.SoftState;
  * <p>A backup acknowledges ops only after it has persisted the current view as its last normal
  * view, and never while it is recovering.
  */
-public final class Backup {
+final class Backup {
   private final VsrLog log;
   private final OpFetcher fetcher;
   private final SoftState state;
