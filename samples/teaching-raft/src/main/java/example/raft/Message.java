@@ -12,11 +12,6 @@ sealed interface Message extends ProtocolMessage {
   /** Returns the sender's current term. */
   long term();
 
-  @Override
-  default String name() {
-    return getClass().getSimpleName();
-  }
-
   record RequestVote(long term, long lastLogIndex, long lastLogTerm) implements Message {}
 
   record VoteReply(long term, boolean voteGranted) implements Message {}

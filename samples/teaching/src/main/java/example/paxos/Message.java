@@ -11,11 +11,6 @@ sealed interface Message extends ProtocolMessage {
   /** Returns the highest ballot that the sender has promised. */
   long ballot();
 
-  @Override
-  default String name() {
-    return getClass().getSimpleName();
-  }
-
   /** Phase 1a: asks for a promise, and for the accepted values from a slot on. */
   record Prepare(long ballot, long fromSlot) implements Message {}
 
