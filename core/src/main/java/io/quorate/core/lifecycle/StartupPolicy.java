@@ -313,15 +313,19 @@ public final class StartupPolicy {
   }
 
   /**
-   * Like {@link #defaultMembers(int)}, but returns the configured members after a switch too, if
-   * the snapshot is from the current backend. Joining would fail if no member had a members file.
-   * The snapshot's own members may be outdated, because the log can have replaced them.
+   * Like {@link #defaultMembers(int)}, for a directory with a snapshot. After a switch, the
+   * configuration may be outdated, and joining would fail if no member had a members file.
    */
   public List<NodeId> defaultMembers(int generation, SnapshotRef snapshot) {
-    // If a snapshot is damaged, the previous one may come from S3, which records no voters. The
-    // protocol would then take them from the configuration, which may be outdated.
+    // If a snapshot is damaged, the previous one may come from S3, which records no members.
     boolean current = LogSeal.generationOf(LogSeal.of(snapshot)) == generation;
-    return defaultMembers(current ? 0 : generation);
+    if (generation > 0 && current && !config.joins()) {
+      Configuration saved = Configuration.decode(snapshot.configuration());
+      if (saved.isVoter(config.self())) {
+        return saved.voters();
+      }
+    }
+    return defaultMembers(generation);
   }
 
   /** Returns the voters that apply until the log changes them. */

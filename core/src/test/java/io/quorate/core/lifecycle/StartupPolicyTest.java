@@ -211,13 +211,13 @@ s3/a vsr raft   | s3/b   | -         |       | OTHER_HISTORY
   }
 
   @Test
-  void configuredMembersApplyAfterASwitchOnlyWithItsSnapshot() {
+  void onlyASnapshotOfTheCurrentBackendSuppliesTheMembers() {
     StartupConfig config = config("raft");
     var policy = new StartupPolicy(config, new FakeProbe(config, Peers.SILENT, "-", null));
     byte[] voters = Configuration.ofVoters(names("n1 n4")).encode();
     SnapshotRef switched = snapshot(seal(1, "s3", "raft").prependTo(voters));
 
-    assertThat(policy.defaultMembers(1, switched)).isEqualTo(config.members());
+    assertThat(policy.defaultMembers(1, switched)).isEqualTo(names("n1 n4"));
     assertThat(policy.defaultMembers(2, switched)).isEmpty();
     assertThat(policy.defaultMembers(1, snapshot(new byte[0]))).isEmpty();
   }

@@ -209,7 +209,7 @@ class BackendSwitchMutantsTest implements MutantSuite {
                 "slowDownloadSurvivesAnEmptiedBucket",
                 "is missing"),
         named("join a switched group if the members file was deleted")
-            .replace(StartupPolicy.class, "current ? 0 : generation", "generation")
+            .replace(StartupPolicy.class, "saved.isVoter(config.self())", "false")
             .failsTest(
                 BackendSwitchScenariosTest.class,
                 "switchedGroupRestartsWithoutItsMembersFiles",
