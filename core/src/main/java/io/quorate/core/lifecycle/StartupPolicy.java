@@ -314,16 +314,15 @@ public final class StartupPolicy {
 
   /**
    * Like {@link #defaultMembers(int)}, for a directory with a snapshot. After a switch, the
-   * configuration may be outdated, and joining would fail if no member had a members file.
+   * configuration may be outdated, so it counts only for a member that the snapshot lacks. Joining
+   * would fail if no member had a members file.
    */
   public List<NodeId> defaultMembers(int generation, SnapshotRef snapshot) {
     // If a snapshot is damaged, the previous one may come from S3, which records no members.
     boolean current = LogSeal.generationOf(LogSeal.of(snapshot)) == generation;
     if (generation > 0 && current && !config.joins()) {
       Configuration saved = Configuration.decode(snapshot.configuration());
-      if (saved.isVoter(config.self())) {
-        return saved.voters();
-      }
+      return saved.isVoter(config.self()) ? saved.voters() : config.members();
     }
     return defaultMembers(generation);
   }

@@ -77,6 +77,11 @@ public final class MembershipTracker {
     for (Entry entry : state.configurations()) {
       members.onFoundInLog(entry.slot(), Configuration.decode(entry.body()));
     }
+    if (members.isNew() && state.configurations().size() > 1) {
+      // Without a members file, the snapshot's members would refuse their successors. A leader
+      // logs a configuration only after it has committed the previous one.
+      onApplied(state.configurations().get(state.configurations().size() - 2));
+    }
     long slot = members.configurationSlot();
     SnapshotRef snapshot = state.snapshot();
     if (slot > (snapshot == null ? 0 : snapshot.slot())) {

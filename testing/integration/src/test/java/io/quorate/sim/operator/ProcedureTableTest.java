@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs every procedure on every kind of group, with every backend to which both apply. */
@@ -127,6 +128,21 @@ final class ProcedureTableTest {
   @MethodSource("cells")
   void procedureWorks(Procedure procedure, Kind kind, String backend, long seed) {
     assertThatCode(() -> run(procedure, kind, backend, seed)).doesNotThrowAnyException();
+  }
+
+  /** The snapshot has the members of the switch, and only the log has their successors. */
+  @ParameterizedTest
+  @FieldSource("io.quorate.sim.operator.Procedure#DISKS")
+  void replacedMembersStartWithoutMembersFilesAfterSwitch(String backend) throws Exception {
+    try (Procedures group = Kind.SWITCHED_FROM_S3.create(SEED, backend)) {
+      group.switchTo(backend);
+      for (int i = 0; i < 4; i++) {
+        group.replaceMachine();
+        group.verify();
+      }
+      group.restoreCopies(/* withMembersFiles= */ false);
+      assertThatCode(group::verify).doesNotThrowAnyException();
+    }
   }
 
   /** Runs the cells of one procedure on one kind of group, for the mutants. */
