@@ -192,7 +192,11 @@ public final class ReplicaLoop implements Actor {
   private long turnAt(Now now, long lateNanos) {
     core.beginTurn(now.monotonicNanos());
     for (int left = completionsGathered; left > 0; left--) {
-      core.step(requireNonNull(shared.queue.completions.poll()), now, out);
+      Event completion = requireNonNull(shared.queue.completions.poll());
+      core.step(completion, now, out);
+      if (completion instanceof Event.Persisted) {
+        commitPoller.onPersisted(now.monotonicNanos());
+      }
     }
     boolean more = stepMessages(now);
     long applied = shared.progress.appliedSlot();

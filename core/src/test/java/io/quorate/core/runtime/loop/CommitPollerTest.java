@@ -14,6 +14,7 @@ final class CommitPollerTest {
   private static List<Long> polls(LongUnaryOperator awaitedSlot) {
     var poller = new CommitPoller();
     return LongStream.range(0, 1000)
+        .peek(millis -> poller.onPersisted(millis * 1_000_000))
         .filter(millis -> poller.takePoll(awaitedSlot.applyAsLong(millis), millis * 1_000_000))
         .boxed()
         .toList();
@@ -21,12 +22,24 @@ final class CommitPollerTest {
 
   @Test
   void entryThatIsNeverCommittedCausesFewPolls() {
-    assertThat(polls(_ -> 7)).containsExactly(2L, 6L, 14L, 30L);
+    assertThat(polls(_ -> 7)).containsExactly(2L, 4L, 8L, 16L, 32L);
   }
 
   @Test
   void pollsEndWithTheCommit() {
     assertThat(polls(millis -> millis < 4 ? 7 : 0)).containsExactly(2L);
+  }
+
+  @Test
+  void entryAfterALoneEntryCausesAPollAsSoonAsItIsStored() {
+    assertThat(polls(millis -> millis < 3 ? 7 : millis == 10 || millis == 11 ? 8 : 0))
+        .containsExactly(2L, 11L);
+  }
+
+  @Test
+  void steadyEntriesEndTheEarlyPolls() {
+    assertThat(polls(millis -> millis < 3 ? 7 : millis < 10 ? 0 : millis / 2 + 3))
+        .containsExactly(2L, 11L);
   }
 
   @Test
