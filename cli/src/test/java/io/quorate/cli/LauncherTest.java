@@ -433,15 +433,17 @@ final class LauncherTest {
   }
 
   @Test
-  void onlyPlainCompareWritesCdsArchive() throws IOException {
+  void firstCompareOrKvRequestWritesCdsArchive() throws IOException {
     Path archive = distribution().resolve("classes-25.jsa");
     String written = "-XX:ArchiveClassesAtExit=" + archive;
     String read = "-XX:SharedArchiveFile=" + archive;
 
     assertThat(quorate("compare").out()).contains(written, "-Xlog:cds*=off").doesNotContain(read);
+    assertThat(quorate("kv", "put", "a", "b").out()).contains(written);
     for (List<String> others :
         List.of(
             List.<String>of(),
+            List.of("kv", "put", "--help"),
             List.of("--version"),
             List.of("status"),
             List.of("compare", "--help"),
@@ -459,6 +461,22 @@ final class LauncherTest {
     Files.setLastModifiedTime(archive, FileTime.from(BUILT.minusSeconds(1)));
     assertThat(quorate("compare").out()).contains(written).doesNotContain(read);
     assertThat(quorate("status").out()).doesNotContain(written, read);
+    environment.put("QUORATE_OPTS", "-XX:SharedArchiveFile=own.jsa");
+    assertThat(quorate("kv", "get", "a").out()).doesNotContain(written, read);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "status, true",
+    "--config a.conf kv get a, true",
+    "kv scan, false",
+    "admin backup, false",
+    "serve, false"
+  })
+  void onlyShortCommandsSkipTheOptimizingCompiler(String command, boolean skips)
+      throws IOException {
+    assertThat(quorate(command.split(" ")).out().contains("-XX:TieredStopAtLevel=1"))
+        .isEqualTo(skips);
   }
 
   @Test
