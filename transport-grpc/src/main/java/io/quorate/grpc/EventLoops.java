@@ -5,6 +5,7 @@ package io.quorate.grpc;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.SelectStrategyFactory;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollChannelOption;
@@ -19,9 +20,11 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
 import io.grpc.netty.shaded.io.netty.util.ResourceLeakDetector;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
+import io.quorate.core.runtime.BusyPoller;
 import io.quorate.core.runtime.ProcessResource;
 import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.sleep.CongestionDetector;
+import java.nio.channels.spi.SelectorProvider;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -72,12 +75,13 @@ public final class EventLoops {
     this.resources = resources;
     int threads = Math.clamp(resources.processors() / 2, 2, 4);
     ThreadFactory factory = resources.own(new DefaultThreadFactory("quorate-grpc", true));
+    SelectStrategyFactory strategies = () -> new PollingSelectStrategy(new BusyPoller(resources));
     if (!usesHeap && Epoll.isAvailable()) {
-      group = new EpollEventLoopGroup(threads, factory);
+      group = new EpollEventLoopGroup(threads, factory, strategies);
       channelType = EpollSocketChannel.class;
       serverChannelType = EpollServerSocketChannel.class;
     } else {
-      group = new NioEventLoopGroup(threads, factory);
+      group = new NioEventLoopGroup(threads, factory, SelectorProvider.provider(), strategies);
       channelType = NioSocketChannel.class;
       serverChannelType = NioServerSocketChannel.class;
     }

@@ -29,6 +29,7 @@ public final class WorkerPool implements Executor {
    */
   private static final int WAKING_MAX = 2;
 
+  private final ProcessResources owner;
   private final ThreadFactory threads;
   private final SharedTimer timer;
   private final int parallelism;
@@ -63,6 +64,7 @@ public final class WorkerPool implements Executor {
       int parallelism,
       Duration stuckAfter,
       Duration keepAlive) {
+    this.owner = owner;
     this.threads = ThreadPools.sharedFactory(owner, name);
     this.timer = SharedTimer.of(owner);
     this.parallelism = parallelism;
@@ -161,6 +163,7 @@ public final class WorkerPool implements Executor {
   }
 
   private final class Worker implements Runnable {
+    private final BusyPoller poller = new BusyPoller(owner);
     private volatile @Nullable Thread thread;
     private volatile boolean woken;
     private boolean busy;
@@ -217,6 +220,9 @@ public final class WorkerPool implements Executor {
     private boolean awaitWakeup() {
       long idleSinceNanos = System.nanoTime();
       while (!woken) {
+        if (poller.shouldPoll()) {
+          continue;
+        }
         long leftNanos = keepAliveNanos - (System.nanoTime() - idleSinceNanos);
         if (leftNanos <= 0 && tryExit()) {
           return false;
@@ -224,6 +230,7 @@ public final class WorkerPool implements Executor {
         var _ = Thread.interrupted(); // An interrupted thread cannot park.
         LockSupport.parkNanos(this, leftNanos);
       }
+      poller.onWork();
       return true;
     }
 
