@@ -314,7 +314,7 @@ public final class StartupPolicy {
 
   /**
    * Like {@link #defaultMembers(int)}, for a directory with a snapshot. After a switch, the
-   * configuration may be outdated, so it counts only for a member that the snapshot lacks. Joining
+   * configuration may be outdated, so it counts only if the snapshot lacks this voter. Joining
    * would fail if no member had a members file.
    */
   public List<NodeId> defaultMembers(int generation, SnapshotRef snapshot) {

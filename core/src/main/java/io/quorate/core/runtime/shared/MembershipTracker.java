@@ -77,10 +77,9 @@ public final class MembershipTracker {
     for (Entry entry : state.configurations()) {
       members.onFoundInLog(entry.slot(), Configuration.decode(entry.body()));
     }
-    if (members.isNew() && state.configurations().size() > 1) {
-      // Without a members file, the snapshot's members would refuse their successors. A leader
-      // logs a configuration only after it has committed the previous one.
-      onApplied(state.configurations().get(state.configurations().size() - 2));
+    if (members.isNew() && state.snapshot() != null) {
+      // Without a members file, the snapshot's members would refuse their successors.
+      committedConfigurations(state).forEach(this::onApplied);
     }
     long slot = members.configurationSlot();
     SnapshotRef snapshot = state.snapshot();
@@ -92,6 +91,15 @@ public final class MembershipTracker {
         }
       }
     }
+  }
+
+  /** A leader logs a configuration only after it has committed the previous one. */
+  private static List<Entry> committedConfigurations(DurableState state) {
+    List<Entry> all = state.configurations();
+    boolean hasCommitSlot = state.headCertain() && state.committed() <= state.head().slot();
+    return all.isEmpty() || (hasCommitSlot && all.getLast().slot() <= state.committed())
+        ? all
+        : all.subList(0, all.size() - 1);
   }
 
   /** Returns the latest configuration, committed or not. Never blocks. */
