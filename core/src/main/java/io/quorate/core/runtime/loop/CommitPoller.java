@@ -6,25 +6,26 @@ package io.quorate.core.runtime.loop;
  * Decides when a follower asks its leader for the commit slot. The slot normally arrives with the
  * next entry. If none follows, a watch or a local read would wait for the next heartbeat.
  *
- * <p>If no entry followed the last one, the next is probably alone too, as when a lock passes from
- * one watcher to the next. The follower then asks as soon as it has acknowledged that entry.
+ * <p>If the previous entry needed a poll, the next one probably does too, as when a lock passes
+ * from one watcher to the next. The follower then also asks as soon as it has stored that entry.
+ * This ends when an entry arrives before the commit of the previous one.
  */
 final class CommitPoller {
   private static final long FIRST_DELAY_NANOS = 2_000_000;
 
   /** The delay doubles while the entry is not committed. After these polls, heartbeats suffice. */
-  private static final int POLLS_MAX = 5;
+  private static final int POLLS_MAX = 4;
 
   private long slot;
   private int polls;
-  private boolean lastWasAlone;
+  private boolean asked;
+  private boolean previousNeededPoll;
+  private boolean earlyPollDue;
   private long dueNanos = Long.MAX_VALUE;
 
   /** Records that this replica has stored entries, and has sent their acknowledgement. */
-  void onPersisted(long nowNanos) {
-    if (lastWasAlone && slot != 0 && polls == 0) {
-      dueNanos = nowNanos;
-    }
+  void onPersisted() {
+    earlyPollDue = previousNeededPoll && slot != 0 && !asked;
   }
 
   /**
@@ -34,20 +35,28 @@ final class CommitPoller {
    */
   boolean takePoll(long awaitedSlot, long nowNanos) {
     if (awaitedSlot != slot) {
-      if (slot != 0) {
-        lastWasAlone = polls > 0 && awaitedSlot == 0;
-      }
-      slot = awaitedSlot;
-      polls = 0;
-      dueNanos = slot == 0 ? Long.MAX_VALUE : nowNanos + FIRST_DELAY_NANOS;
+      await(awaitedSlot, nowNanos);
     }
-    if (nowNanos < dueNanos) {
+    if (nowNanos >= dueNanos) {
+      polls++;
+      dueNanos = polls == POLLS_MAX ? Long.MAX_VALUE : nowNanos + (FIRST_DELAY_NANOS << polls);
+    } else if (!earlyPollDue) {
       return false;
     }
-    long delayNanos = FIRST_DELAY_NANOS << polls;
-    polls++;
-    dueNanos = polls == POLLS_MAX ? Long.MAX_VALUE : nowNanos + delayNanos;
+    earlyPollDue = false;
+    asked = true;
     return true;
+  }
+
+  private void await(long awaitedSlot, long nowNanos) {
+    if (slot != 0) {
+      previousNeededPoll = asked && awaitedSlot == 0;
+    }
+    slot = awaitedSlot;
+    polls = 0;
+    asked = false;
+    earlyPollDue = false;
+    dueNanos = slot == 0 ? Long.MAX_VALUE : nowNanos + FIRST_DELAY_NANOS;
   }
 
   long deadlineNanos() {

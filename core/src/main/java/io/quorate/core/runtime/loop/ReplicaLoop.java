@@ -195,7 +195,7 @@ public final class ReplicaLoop implements Actor {
       Event completion = requireNonNull(shared.queue.completions.poll());
       core.step(completion, now, out);
       if (completion instanceof Event.Persisted) {
-        commitPoller.onPersisted(now.monotonicNanos());
+        commitPoller.onPersisted();
       }
     }
     boolean more = stepMessages(now);

@@ -14,7 +14,7 @@ final class CommitPollerTest {
   private static List<Long> polls(LongUnaryOperator awaitedSlot) {
     var poller = new CommitPoller();
     return LongStream.range(0, 1000)
-        .peek(millis -> poller.onPersisted(millis * 1_000_000))
+        .peek(_ -> poller.onPersisted())
         .filter(millis -> poller.takePoll(awaitedSlot.applyAsLong(millis), millis * 1_000_000))
         .boxed()
         .toList();
@@ -22,7 +22,7 @@ final class CommitPollerTest {
 
   @Test
   void entryThatIsNeverCommittedCausesFewPolls() {
-    assertThat(polls(_ -> 7)).containsExactly(2L, 4L, 8L, 16L, 32L);
+    assertThat(polls(_ -> 7)).containsExactly(2L, 6L, 14L, 30L);
   }
 
   @Test
@@ -31,9 +31,9 @@ final class CommitPollerTest {
   }
 
   @Test
-  void entryAfterALoneEntryCausesAPollAsSoonAsItIsStored() {
-    assertThat(polls(millis -> millis < 3 ? 7 : millis == 10 || millis == 11 ? 8 : 0))
-        .containsExactly(2L, 11L);
+  void entryAfterAPolledEntryCausesAnExtraPollAsSoonAsItIsStored() {
+    assertThat(polls(millis -> millis < 3 ? 7 : millis >= 10 && millis < 14 ? 8 : 0))
+        .containsExactly(2L, 11L, 12L);
   }
 
   @Test
