@@ -461,7 +461,7 @@ final class LauncherTest {
     Files.setLastModifiedTime(archive, FileTime.from(BUILT.minusSeconds(1)));
     assertThat(quorate("compare").out()).contains(written).doesNotContain(read);
     assertThat(quorate("status").out()).doesNotContain(written, read);
-    environment.put("QUORATE_OPTS", "-XX:SharedArchiveFile=own.jsa");
+    environment.put("JAVA_TOOL_OPTIONS", "-javaagent:monitor.jar");
     assertThat(quorate("kv", "get", "a").out()).doesNotContain(written, read);
   }
 
