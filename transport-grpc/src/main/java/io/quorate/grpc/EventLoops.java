@@ -7,6 +7,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.SelectStrategyFactory;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
+import io.grpc.netty.shaded.io.netty.channel.SingleThreadEventLoop;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollEventLoopGroup;
@@ -75,7 +76,8 @@ public final class EventLoops {
     this.resources = resources;
     int threads = Math.clamp(resources.processors() / 2, 2, 4);
     ThreadFactory factory = resources.own(new DefaultThreadFactory("quorate-grpc", true));
-    SelectStrategyFactory strategies = () -> new PollingSelectStrategy(new BusyPoller(resources));
+    SelectStrategyFactory strategies =
+        () -> new PollingSelectStrategy(new BusyPoller(resources), this::hasTasksHere);
     if (!usesHeap && Epoll.isAvailable()) {
       group = new EpollEventLoopGroup(threads, factory, strategies);
       channelType = EpollSocketChannel.class;
@@ -141,6 +143,10 @@ public final class EventLoops {
    */
   public Executor current() {
     return currentOrAll();
+  }
+
+  private boolean hasTasksHere() {
+    return currentOrAll() instanceof SingleThreadEventLoop loop && loop.pendingTasks() > 0;
   }
 
   /** Like {@link #current}, for gRPC's builders. */

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Lets a busy thread poll for its next work before it blocks. Waking a thread on an idle processor
- * takes longer than most of the work, above all in a virtual machine. Confined to that thread.
+ * takes longer than most of the work, especially in a virtual machine. Confined to that thread.
  *
  * <p>A thread polls only while most of its waiting time consists of short waits, so an idle or
  * lightly loaded process never does. It yields between polls, because the thread that has its next
@@ -86,13 +86,15 @@ public final class BusyPoller {
   }
 
   /**
-   * Returns true on Linux, unless the process has a quota for less than its processors. Polling
-   * would use up that quota, and the kernel would then pause all threads.
+   * Returns true on Linux, unless the process has a CPU quota. Polling would use it up, and the
+   * kernel would then pause all threads. The JVM finds a quota in any cgroup, but rounds it up.
    */
   private static boolean hasWholeProcessors() {
+    Path containerQuota = Path.of("/sys/fs/cgroup/cpu.max");
     try {
-      return processorsIn(Files.readString(Path.of("/proc/self/status")))
-          == Runtime.getRuntime().availableProcessors();
+      int allowed = processorsIn(Files.readString(Path.of("/proc/self/status")));
+      return allowed == Runtime.getRuntime().availableProcessors()
+          && (!Files.exists(containerQuota) || Files.readString(containerQuota).startsWith("max"));
     } catch (IOException e) {
       return false;
     }
