@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 final class GroupIdResolver implements Actor {
   private static final Logger LOG = ReplicaLogger.of(GroupIdResolver.class);
   private static final long NOT_STARTED = Long.MAX_VALUE;
-  private static final long POLL_NANOS_MIN = 5_000_000;
+  private static final long POLL_NANOS_MIN = 200_000_000;
   private static final long POLL_NANOS_MAX = 500_000_000;
 
   /** The wait that is normal when the members start one after another. */
@@ -86,9 +86,9 @@ final class GroupIdResolver implements Actor {
       changedNanos = nowNanos;
       peers.hurry();
     }
-    // Poll quickly only while the members make progress.
+    // Only a member that joins, or has missed an announcement, depends on this interval.
     long waitedNanos = nowNanos - changedNanos;
-    long intervalNanos = Math.clamp(waitedNanos / 2, POLL_NANOS_MIN, POLL_NANOS_MAX);
+    long intervalNanos = Math.clamp(waitedNanos, POLL_NANOS_MIN, POLL_NANOS_MAX);
     peers.poll(
         GroupIdentity.UNKNOWN,
         nowNanos,
