@@ -42,6 +42,7 @@ public final class ReplicaLoop implements Actor {
   private final LeaderBalancer balancer;
   private final ServingMonitor serving;
   private final ClockMonitor clocks;
+  private final FirstElectionDelay firstElection;
   private final ElectionCommandBuffer electionBuffer = new ElectionCommandBuffer();
   private final EarlyElectionTrigger earlyElection = new EarlyElectionTrigger();
   private final CommitPoller commitPoller = new CommitPoller();
@@ -87,6 +88,7 @@ public final class ReplicaLoop implements Actor {
     balancer = new LeaderBalancer(shared, calls, state);
     serving = new ServingMonitor(shared, state);
     clocks = new ClockMonitor(shared.time);
+    firstElection = new FirstElectionDelay(shared, mayWinElection);
     status = core.status();
   }
 
@@ -229,7 +231,7 @@ public final class ReplicaLoop implements Actor {
       clientCommandSeen = false;
       core.onClientRequest(now);
     }
-    if (out.deadlineNanos(core) <= now.monotonicNanos()) {
+    if (tickDueNanos(now) <= now.monotonicNanos()) {
       core.step(Event.Tick.INSTANCE, now, out);
     }
     boolean needsIdentity = maintenance.needsIdentity(out.role());
@@ -261,8 +263,13 @@ public final class ReplicaLoop implements Actor {
     if (more || free || (wantsApplied && shared.progress.appliedSlot() > appliedSeen)) {
       return now.monotonicNanos();
     }
-    due = Math.min(due, Math.min(out.deadlineNanos(core), electionBuffer.deadlineNanos()));
+    due = Math.min(due, Math.min(tickDueNanos(now), electionBuffer.deadlineNanos()));
     return Math.min(due, calls.expireReads(now));
+  }
+
+  private long tickDueNanos(Now now) {
+    return Math.max(
+        out.deadlineNanos(core), firstElection.notBeforeNanos(out.role(), now.monotonicNanos()));
   }
 
   /** Returns a follower's last slot if calls wait for its commit, and otherwise 0. */
