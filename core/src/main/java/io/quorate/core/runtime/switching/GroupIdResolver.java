@@ -73,6 +73,9 @@ final class GroupIdResolver implements Actor {
   @Override
   public long turn(Now now) {
     if (!members.awaitsGroupId() || members.exclusion() != null || replica.haltReason() != null) {
+      // This actor lives as long as the replica, and a process may have thousands.
+      peers.reset();
+      lastReports = List.of();
       replica.onGroupIdResolved();
       onResolved.run();
       return Long.MAX_VALUE;
