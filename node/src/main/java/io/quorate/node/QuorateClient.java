@@ -95,7 +95,7 @@ public final class QuorateClient implements AutoCloseable {
       Clock clock,
       QuorateRuntime runtime,
       ClientOptions options) {
-    runtime.requireOpen();
+    runtime.requireUsable();
     this.resources = runtime.resources();
     this.group = group;
     this.network = network;

@@ -229,7 +229,7 @@ public final class QuorateHost implements AutoCloseable {
    *     damaged
    */
   public SortedMap<NodeId, String> destroy(QuorateConfig config) {
-    runtime.requireOpen();
+    runtime.requireUsable();
     GroupId group = config.group();
     lock(group);
     try {

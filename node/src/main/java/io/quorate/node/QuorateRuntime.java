@@ -8,9 +8,12 @@ import com.google.inject.Key;
 import com.google.inject.ProvidedBy;
 import com.google.inject.Provider;
 import io.quorate.api.ReplicatedLog;
+import io.quorate.core.apply.DeterminismAudit;
+import io.quorate.core.runtime.BusyPoller;
 import io.quorate.core.runtime.ProcessResource;
 import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.runtime.WorkerPool;
+import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.DataSize;
 import jakarta.inject.Inject;
 import java.time.Duration;
@@ -94,18 +97,26 @@ public final class QuorateRuntime implements AutoCloseable {
   }
 
   synchronized void register(QuorateNode node) {
-    requireOpen();
+    requireUsable();
     nodes.add(node);
   }
 
   synchronized void register(ReplicatedLog client) {
-    requireOpen();
+    requireUsable();
     clients.add(client);
   }
 
-  synchronized void requireOpen() {
+  /** Checks that this runtime is open, and that no JVM flag would be silently read as false. */
+  synchronized void requireUsable() {
     if (closed) {
       throw new IllegalStateException("this runtime is closed");
+    }
+    for (String flag : List.of(BusyPoller.OFF_PROPERTY, DeterminismAudit.PROPERTY)) {
+      String value = System.getProperty(flag, "false");
+      if (!value.matches("(?i)true|false")) {
+        throw new ConfigurationException(
+            "the system property %s is '%s'. Set it to true or false".formatted(flag, value));
+      }
     }
   }
 

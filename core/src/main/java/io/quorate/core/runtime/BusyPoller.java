@@ -17,6 +17,9 @@ import java.util.function.LongSupplier;
  * work may need the same processor.
  */
 public final class BusyPoller {
+  /** The system property that turns polling off. */
+  public static final String OFF_PROPERTY = "io.quorate.noPolling";
+
   /** The longest wait that counts as short, and so the longest time for which a thread polls. */
   private static final long SHORT_WAIT_NANOS = 500_000;
 
@@ -29,8 +32,7 @@ public final class BusyPoller {
   private static final long PAUSE_FACTOR = 10;
   private static final long PAUSE_MAX_NANOS = 1_000_000_000;
 
-  private static final boolean ALLOWED =
-      !Boolean.getBoolean("io.quorate.noPolling") && hasWholeProcessors();
+  private static final boolean ALLOWED = !Boolean.getBoolean(OFF_PROPERTY) && hasWholeProcessors();
 
   private final boolean enabled;
   private final LongSupplier clock;

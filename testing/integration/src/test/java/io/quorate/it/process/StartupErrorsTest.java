@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that a replica that cannot start prints a one-line error, exits with status 2, and leaves
@@ -53,6 +55,19 @@ class StartupErrorsTest {
     try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getByName("127.0.0.1"))) {
       assertThat(taken.isBound()).isTrue();
       victim.assertStartRefused(address, "in use");
+    }
+    victim.assertUntouched();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"io.quorate.noPolling", "determinism.audit"})
+  void failsIfFlagIsNeitherTrueNorFalse(String flag) throws IOException {
+    try (TestProcess refused =
+        QuorateJvm.serve(group().configFile(), StoppedReplicaFixture.NODE)
+            .jvmOptions("-D" + flag + "=yes")
+            .start()) {
+      assertThat(refused.awaitExit()).isEqualTo(2);
+      assertThat(refused.err()).contains(flag + " is 'yes'. Set it to true or false");
     }
     victim.assertUntouched();
   }
