@@ -4,12 +4,12 @@ package io.quorate.s3.endpoint;
 
 import static io.quorate.s3.folder.ObjectFileStorage.sync;
 
-import com.google.common.io.ByteStreams;
+import com.google.common.io.ByteSource;
+import com.google.common.io.MoreFiles;
 import io.quorate.core.log.Checksums;
 import io.quorate.node.files.OwnerOnly;
 import io.quorate.s3.folder.KeyPathMapper;
 import io.quorate.s3.folder.ObjectFileStorage;
-import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,7 +19,6 @@ import java.io.Writer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -29,13 +28,13 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -54,7 +53,7 @@ final class DirectoryStorage implements ContentStorage {
   private static final String HEADER = "header.";
 
   /** Directories served by this process, tracked here because file locks are process-wide. */
-  private static final Set<Path> OPEN_DIRECTORIES = new HashSet<>();
+  private static final Set<Path> OPEN_DIRECTORIES = ConcurrentHashMap.newKeySet();
 
   private final Path directory;
   private final ObjectFileStorage files;
@@ -72,7 +71,7 @@ final class DirectoryStorage implements ContentStorage {
     buckets = OwnerOnly.createDirectories(directory.resolve("buckets"));
     received = OwnerOnly.createDirectories(directory.resolve("received"));
     sync(directory);
-    for (Path remaining : listDirectory(received)) {
+    for (Path remaining : MoreFiles.listFiles(received)) {
       Files.delete(remaining);
     }
   }
@@ -86,10 +85,8 @@ final class DirectoryStorage implements ContentStorage {
     try {
       OwnerOnly.createDirectories(directory);
       Path real = directory.toRealPath();
-      synchronized (OPEN_DIRECTORIES) {
-        if (!OPEN_DIRECTORIES.add(real)) {
-          throw new IOException("already in use by another server in this process");
-        }
+      if (!OPEN_DIRECTORIES.add(real)) {
+        throw new IOException("already in use by another server in this process");
       }
       DirectoryStorage storage = null;
       FileChannel lock = null;
@@ -130,9 +127,7 @@ final class DirectoryStorage implements ContentStorage {
     } catch (IOException e) {
       // Safe to ignore: the lock file is empty, and the lock is released when the process exits.
     }
-    synchronized (OPEN_DIRECTORIES) {
-      OPEN_DIRECTORIES.remove(directory);
-    }
+    OPEN_DIRECTORIES.remove(directory);
   }
 
   /**
@@ -141,10 +136,8 @@ final class DirectoryStorage implements ContentStorage {
    */
   private record FileContent(Path file, long size) implements ObjectContent {
     @Override
-    public InputStream open(long from, long count) throws IOException {
-      FileInputStream in = new FileInputStream(file.toFile());
-      in.skipNBytes(from);
-      return from + count == size ? in : ByteStreams.limit(in, count);
+    public ByteSource bytes() {
+      return com.google.common.io.Files.asByteSource(file.toFile());
     }
 
     @Override
@@ -176,7 +169,7 @@ final class DirectoryStorage implements ContentStorage {
       root.relativize(file).forEach(name -> names.add(name.toString()));
       objects.put(KeyPathMapper.toKey(names), read(file));
     }
-    for (Path file : listDirectory(metadataDirectory)) {
+    for (Path file : MoreFiles.listFiles(metadataDirectory)) {
       if (!loadMetadata(file, objects)) {
         Files.delete(file);
       }
@@ -242,7 +235,7 @@ final class DirectoryStorage implements ContentStorage {
   @Override
   public Map<String, Instant> buckets() throws IOException {
     Map<String, Instant> found = new HashMap<>();
-    for (Path file : listDirectory(buckets)) {
+    for (Path file : MoreFiles.listFiles(buckets)) {
       found.put(
           KeyPathMapper.toKey(List.of(String.valueOf(file.getFileName()))),
           Files.getLastModifiedTime(file).toInstant());
@@ -267,21 +260,9 @@ final class DirectoryStorage implements ContentStorage {
 
   @Override
   public ObjectContent concatenate(List<ObjectContent> parts) throws IOException {
-    Path file = received.resolve(Long.toString(receivedCount.incrementAndGet()));
-    long size = 0;
-    boolean whole = false;
-    try (OutputStream out = new FileOutputStream(file.toFile())) {
-      for (ObjectContent part : parts) {
-        try (InputStream in = part.open(0, part.size())) {
-          size += in.transferTo(out);
-        }
-      }
-      whole = true;
-      return new FileContent(file, size);
-    } finally {
-      if (!whole) {
-        Files.deleteIfExists(file);
-      }
+    try (InputStream in =
+        ByteSource.concat(parts.stream().map(ObjectContent::bytes).toList()).openStream()) {
+      return receive(in);
     }
   }
 
@@ -364,13 +345,5 @@ final class DirectoryStorage implements ContentStorage {
   @Override
   public void close() {
     release(directory, lock);
-  }
-
-  private static List<Path> listDirectory(Path directory) throws IOException {
-    List<Path> children = new ArrayList<>();
-    try (DirectoryStream<Path> stream = Files.newDirectoryStream(directory)) {
-      stream.forEach(children::add);
-    }
-    return children;
   }
 }

@@ -2,12 +2,9 @@
 
 package io.quorate.s3.endpoint;
 
-import java.io.ByteArrayInputStream;
+import com.google.common.io.ByteSource;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.SequenceInputStream;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 
 /** Stores objects in memory. They are lost when the server stops. */
@@ -18,33 +15,7 @@ final class MemoryStorage implements ContentStorage {
   /** The maximum body size of one request. */
   private static final int BYTES_MAX = 256 << 20;
 
-  /** Content held as the byte arrays in which it was uploaded. */
-  private record MemoryContent(List<byte[]> chunks, long size) implements ObjectContent {
-    @Override
-    public InputStream open(long from, long count) {
-      List<InputStream> parts = new ArrayList<>();
-      long start = 0;
-      for (byte[] piece : chunks) {
-        long first = Math.max(from, start) - start;
-        long end = Math.min(from + count, start + piece.length) - start;
-        if (first < end) {
-          parts.add(new ByteArrayInputStream(piece, (int) first, (int) (end - first)));
-        }
-        start += piece.length;
-      }
-      return parts.size() == 1
-          ? parts.get(0)
-          : new SequenceInputStream(Collections.enumeration(parts));
-    }
-
-    @Override
-    public ObjectContent claim() {
-      return this;
-    }
-
-    @Override
-    public void discard() {}
-  }
+  private record MemoryContent(ByteSource bytes, long size) implements ObjectContent {}
 
   private static S3ErrorException insufficientStorage() {
     return new S3ErrorException(
@@ -67,17 +38,13 @@ final class MemoryStorage implements ContentStorage {
                   + "with --folder")
               .formatted(BYTES_MAX >> 20));
     }
-    return new MemoryContent(List.of(bytes), bytes.length);
+    return new MemoryContent(ByteSource.wrap(bytes), bytes.length);
   }
 
   @Override
   public ObjectContent concatenate(List<ObjectContent> parts) {
-    List<byte[]> chunks = new ArrayList<>();
-    long size = 0;
-    for (ObjectContent part : parts) {
-      chunks.addAll(((MemoryContent) part).chunks);
-      size += part.size();
-    }
-    return new MemoryContent(chunks, size);
+    return new MemoryContent(
+        ByteSource.concat(parts.stream().map(ObjectContent::bytes).toList()),
+        parts.stream().mapToLong(ObjectContent::size).sum());
   }
 }

@@ -2,12 +2,11 @@
 
 package io.quorate.s3.endpoint;
 
+import com.google.common.cache.CacheBuilder;
 import io.quorate.core.log.Checksums;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -30,13 +29,11 @@ final class MultipartUploadManager {
 
   /** The ETags of recently completed uploads, for clients that retry after a lost response. */
   private final Map<String, String> completedEtags =
-      Collections.synchronizedMap(
-          new LinkedHashMap<>() {
-            @Override
-            protected boolean removeEldestEntry(Map.Entry<String, String> eldest) {
-              return size() > COMPLETED_UPLOADS_MAX;
-            }
-          });
+      CacheBuilder.newBuilder()
+          .concurrencyLevel(1)
+          .maximumSize(COMPLETED_UPLOADS_MAX)
+          .<String, String>build()
+          .asMap();
 
   MultipartUploadManager(ObjectIndex objects) {
     this.objects = objects;

@@ -2,6 +2,7 @@
 
 package io.quorate.s3.endpoint;
 
+import com.google.common.io.ByteSource;
 import java.io.IOException;
 import java.io.InputStream;
 
@@ -9,20 +10,26 @@ import java.io.InputStream;
 interface ObjectContent {
   long size();
 
+  ByteSource bytes();
+
   /**
    * Opens a range for reading. The stream stays valid even if the object is replaced.
    *
    * @param from the offset of the first byte
    * @param count the number of bytes; the range must lie within the content
    */
-  InputStream open(long from, long count) throws IOException;
+  default InputStream open(long from, long count) throws IOException {
+    return bytes().slice(from, count).openStream();
+  }
 
   /**
    * Transfers ownership of the bytes to a new instance that outlives the request. This instance may
    * then be discarded.
    */
-  ObjectContent claim() throws IOException;
+  default ObjectContent claim() throws IOException {
+    return this;
+  }
 
   /** Releases the bytes. An object already created from them is not affected. */
-  void discard();
+  default void discard() {}
 }

@@ -2,11 +2,14 @@
 
 package io.quorate.s3.endpoint;
 
+import io.quorate.core.log.Checksums;
 import io.quorate.s3.folder.ObjectFileStorage;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -15,6 +18,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +36,7 @@ final class ObjectIndex {
   private final ConcurrentSkipListMap<String, StoredObject> objects =
       new ConcurrentSkipListMap<>(ObjectIndex::compare);
   private final ConcurrentSkipListMap<String, Instant> buckets = new ConcurrentSkipListMap<>();
-  private final List<Object> locks = new ArrayList<>();
+  private final List<Object> locks = Stream.generate(Object::new).limit(LOCKS).toList();
   private final AtomicLong newestMillis = new AtomicLong();
   private volatile @Nullable String storageFailure;
 
@@ -41,9 +45,6 @@ final class ObjectIndex {
     this.storage = storage;
     objects.putAll(storage.objects());
     buckets.putAll(storage.buckets());
-    for (int i = 0; i < LOCKS; i++) {
-      locks.add(new Object());
-    }
   }
 
   /** An action that runs while an object's key is locked. */
@@ -229,12 +230,11 @@ final class ObjectIndex {
     if (object == null || object.etag() != null) {
       return object;
     }
-    ObjectContent content = object.content();
-    try (InputStream in = content.open(0, content.size())) {
-      StoredObject complete = object.withEtag(UploadedContent.etag(in));
-      objects.put(key, complete);
-      return complete;
-    }
+    MessageDigest md5 = Checksums.digest("MD5");
+    object.content().bytes().copyTo(new DigestOutputStream(OutputStream.nullOutputStream(), md5));
+    StoredObject complete = object.withEtag(UploadedContent.quoted(md5.digest()));
+    objects.put(key, complete);
+    return complete;
   }
 
   /** Returns a strictly increasing timestamp, which distinguishes versions of the same key. */

@@ -2,6 +2,7 @@
 
 package io.quorate.s3.endpoint;
 
+import com.google.common.util.concurrent.AtomicLongMap;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import java.io.EOFException;
@@ -12,11 +13,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Handles HTTP exchanges by running S3 operations with injected latency and faults. Thread-safe.
@@ -28,7 +27,7 @@ final class RequestHandler implements HttpHandler {
   private final ScheduledExecutorService delayedWrites;
   private final FaultSampler sampler;
   private final AtomicLong requests = new AtomicLong();
-  private final ConcurrentHashMap<String, LongAdder> counts = new ConcurrentHashMap<>();
+  private final AtomicLongMap<String> counts = AtomicLongMap.create();
 
   RequestHandler(
       ContentStorage storage, S3Endpoint.Options options, ScheduledExecutorService delayedWrites)
@@ -45,9 +44,7 @@ final class RequestHandler implements HttpHandler {
   }
 
   SortedMap<String, Long> counters() {
-    SortedMap<String, Long> snapshot = new TreeMap<>();
-    counts.forEach((name, count) -> snapshot.put(name, count.sum()));
-    return snapshot;
+    return new TreeMap<>(counts.asMap());
   }
 
   List<String> keys() {
@@ -63,7 +60,7 @@ final class RequestHandler implements HttpHandler {
         request = S3Request.read(exchange, storage);
       } catch (EOFException e) {
         // The client disconnected mid-request. Drop the partial body and send no response.
-        count("request.cut");
+        counts.incrementAndGet("request.cut");
         return;
       } catch (IOException e) {
         respond(
@@ -75,7 +72,7 @@ final class RequestHandler implements HttpHandler {
         respond(exchange, XmlDocument.error(e, exchange.getRequestURI().getPath(), id), id);
         return;
       }
-      add("bytes.up", request.body().content().size());
+      counts.addAndGet("bytes.up", request.body().content().size());
       FaultSampler.SampledFault outcome = sampler.sample(request);
       pause(outcome.nanosBefore());
       S3Response response = executeWithFault(request, outcome, id);
@@ -95,7 +92,8 @@ final class RequestHandler implements HttpHandler {
   private S3Response executeWithFault(
       S3Request request, FaultSampler.SampledFault outcome, String id) throws IOException {
     if (outcome.fault() != FaultSampler.Fault.NONE) {
-      count("fault." + outcome.fault().name().toLowerCase(Locale.ROOT).replace('_', '-'));
+      counts.incrementAndGet(
+          "fault." + outcome.fault().name().toLowerCase(Locale.ROOT).replace('_', '-'));
     }
     return switch (outcome.fault()) {
       case NONE -> execute(request, id);
@@ -152,7 +150,7 @@ final class RequestHandler implements HttpHandler {
 
   private void respond(HttpExchange exchange, S3Response response, String id) throws IOException {
     String method = exchange.getRequestMethod().toLowerCase(Locale.ROOT);
-    count(method + "." + response.status());
+    counts.incrementAndGet(method + "." + response.status());
     response.headers().forEach(exchange.getResponseHeaders()::set);
     exchange.getResponseHeaders().set("x-amz-request-id", id);
     exchange.getResponseHeaders().set("Server", "QuorateS3");
@@ -165,22 +163,12 @@ final class RequestHandler implements HttpHandler {
     }
     exchange.sendResponseHeaders(response.status(), response.length());
     try (OutputStream out = exchange.getResponseBody()) {
-      add("bytes.down", response.body().transferTo(out));
+      counts.addAndGet("bytes.down", response.body().transferTo(out));
     }
-  }
-
-  private void count(String name) {
-    add(name, 1);
-  }
-
-  private void add(String name, long amount) {
-    counts.computeIfAbsent(name, _ -> new LongAdder()).add(amount);
   }
 
   private static void pause(long nanos) {
-    if (nanos <= 0) {
-      return;
-    }
+
     try {
       TimeUnit.NANOSECONDS.sleep(nanos);
     } catch (InterruptedException e) {

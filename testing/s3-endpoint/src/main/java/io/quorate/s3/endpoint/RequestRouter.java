@@ -2,6 +2,7 @@
 
 package io.quorate.s3.endpoint;
 
+import com.google.common.collect.ObjectArrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -134,9 +135,7 @@ final class RequestRouter {
   }
 
   private static String[] listParametersWith(String... more) {
-    TreeSet<String> all = new TreeSet<>(List.of(more));
-    all.addAll(List.of(LIST_PARAMETERS));
-    return all.toArray(new String[0]);
+    return ObjectArrays.concat(more, LIST_PARAMETERS, String.class);
   }
 
   private S3Response executeOnObject(S3Request request) throws S3ErrorException {

@@ -110,8 +110,8 @@ record S3Request(
 
   /** Returns the body of a request that carries an XML document instead of object content. */
   byte[] document() throws S3ErrorException {
-    try (InputStream in = body.content().open(0, body.content().size())) {
-      return in.readAllBytes();
+    try {
+      return body.content().bytes().read();
     } catch (IOException e) {
       throw S3ErrorException.of(e);
     }

@@ -5,7 +5,6 @@ package io.quorate.s3.endpoint;
 import io.quorate.core.log.Checksums;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.security.DigestInputStream;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -26,13 +25,6 @@ record UploadedContent(ObjectContent content, String etag, List<Long> parts) {
     DigestInputStream digested = new DigestInputStream(in, Checksums.digest("MD5"));
     ObjectContent content = storage.receive(digested);
     return new UploadedContent(content, quoted(digested.getMessageDigest().digest()), List.of());
-  }
-
-  /** Reads a whole stream and returns its ETag. */
-  static String etag(InputStream in) throws IOException {
-    DigestInputStream digested = new DigestInputStream(in, Checksums.digest("MD5"));
-    var _ = digested.transferTo(OutputStream.nullOutputStream());
-    return quoted(digested.getMessageDigest().digest());
   }
 
   static String quoted(byte[] md5) {
