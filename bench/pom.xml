@@ -131,7 +131,7 @@
       <optional>true</optional>
     </dependency>
     <!-- Other libraries for the comparison. These are needed only to compile. At run time,
-         ThirdPartyClassLoader loads them with their own dependency versions from target/peers. -->
+         PeerLoader loads them with their own dependency versions from target/peers. -->
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-client</artifactId>
@@ -417,7 +417,7 @@
         </executions>
       </plugin>
       <!-- Copies the other libraries and their dependencies. SOFAJRaft gets the versions in its own
-           POM, except for RocksDB and SLF4J, which it shares with Quorate (see ThirdPartyClassLoader). -->
+           POM, except for RocksDB and SLF4J, which it shares with Quorate (see PeerLoader). -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -6,9 +6,11 @@ import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -31,6 +33,13 @@ public final class ClassLoaders {
         : Stream.of(jars).sorted().map(jar -> url(jar.toPath())).toList();
   }
 
+  /** Returns the URLs of the entries of a class path. */
+  public static List<URL> urlsOf(String classPath) {
+    return Stream.of(classPath.split(File.pathSeparator))
+        .map(entry -> url(Path.of(entry)))
+        .toList();
+  }
+
   static URL url(Path path) {
     try {
       return path.toUri().toURL();
@@ -51,6 +60,23 @@ public final class ClassLoaders {
         .results()
         .map(match -> match.group(1))
         .findFirst();
+  }
+
+  /**
+   * Returns a loader that sees only the JDK, the given jars, and the classes of Quorate's class
+   * path whose names are {@code shared}. It hides the services and native libraries on that class
+   * path.
+   */
+  public static ClassLoader isolated(String name, List<URL> jars, Predicate<String> shared) {
+    return new URLClassLoader(
+        name, jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()) {
+      @Override
+      protected Class<?> findClass(String type) throws ClassNotFoundException {
+        return shared.test(type)
+            ? ClassLoaders.class.getClassLoader().loadClass(type)
+            : super.findClass(type);
+      }
+    };
   }
 
   /** Runs work with a context class loader, which the threads that it starts inherit. */

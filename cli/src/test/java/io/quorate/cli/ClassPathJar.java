@@ -2,14 +2,13 @@
 
 package io.quorate.cli;
 
-import java.io.File;
+import io.quorate.bench.ClassLoaders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Stands in for the jars of a distribution. */
 public final class ClassPathJar {
@@ -18,8 +17,8 @@ public final class ClassPathJar {
   /** Writes an empty jar whose manifest refers to the classes under test. */
   public static void write(Path jar) throws IOException {
     String classPath =
-        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-            .map(entry -> Path.of(entry).toUri().toString())
+        ClassLoaders.urlsOf(System.getProperty("java.class.path")).stream()
+            .map(Object::toString)
             .collect(Collectors.joining(" "));
     var manifest = new Manifest();
     manifest.getMainAttributes().putValue("Manifest-Version", "1.0");

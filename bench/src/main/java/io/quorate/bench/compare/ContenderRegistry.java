@@ -101,7 +101,7 @@ public final class ContenderRegistry {
     }
     return LOADED.computeIfAbsent(
         systemOf(name),
-        each -> PEERS.contains(each) ? ThirdPartyClassLoader.load(each) : new QuorateContender());
+        each -> PEERS.contains(each) ? PeerLoader.load(each) : new QuorateContender());
   }
 
   /** Starts a new group, or connects to the existing group if one was specified. */

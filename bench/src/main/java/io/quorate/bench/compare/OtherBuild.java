@@ -7,7 +7,6 @@ import io.quorate.bench.WorkerJvm;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,16 +37,21 @@ public final class OtherBuild implements Contender {
   /** Throws {@link IllegalArgumentException} if the directory has no build. */
   OtherBuild(String directory) {
     this.directory = directory;
-    this.loader = LOADERS.computeIfAbsent(directory, name -> new Loader(classPath(Path.of(name))));
+    this.loader =
+        LOADERS.computeIfAbsent(
+            directory,
+            name ->
+                ClassLoaders.isolated(
+                    "other-build", classPath(Path.of(name)), OtherBuild::isShared));
   }
 
-  private static URL[] classPath(Path directory) {
+  private static List<URL> classPath(Path directory) {
     for (String place : List.of("cli/target/quorate/lib", "lib", "")) {
       List<URL> jars = new ArrayList<>(ClassLoaders.jarsIn(directory.resolve(place)));
       if (jars.stream().anyMatch(jar -> jar.getPath().matches(".*/quorate-node[^/]*"))) {
         jars.removeIf(jar -> jar.getPath().matches(".*/quorate-bench[^/]*"));
         jars.addFirst(ClassLoaders.locationOf(OtherBuild.class));
-        return jars.toArray(URL[]::new);
+        return jars;
       }
     }
     throw new IllegalArgumentException(
@@ -103,17 +107,8 @@ public final class OtherBuild implements Contender {
     return type == LoadClient.class ? contender.connect(setup) : contender.describe(setup);
   }
 
-  private static final class Loader extends URLClassLoader {
-    Loader(URL[] jars) {
-      super("other-build", jars, getPlatformClassLoader());
-    }
-
-    @Override
-    protected Class<?> findClass(String name) throws ClassNotFoundException {
-      String path = name.replace('$', '.') + ".";
-      return SHARED.stream().anyMatch(shared -> path.startsWith(shared + "."))
-          ? OtherBuild.class.getClassLoader().loadClass(name)
-          : super.findClass(name);
-    }
+  private static boolean isShared(String type) {
+    String path = type.replace('$', '.') + ".";
+    return SHARED.stream().anyMatch(shared -> path.startsWith(shared + "."));
   }
 }

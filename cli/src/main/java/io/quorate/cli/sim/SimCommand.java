@@ -90,8 +90,8 @@ public final class SimCommand extends Subcommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     String without = selection.disabledRule();
-    if (without != null && !MutantClassLoader.isActive()) {
-      return MutantClassLoader.run(without, spec());
+    if (without != null && !DisabledRules.isActive()) {
+      return DisabledRules.run(without, spec());
     }
     if (jobs < 1 || jobs > JOBS_MAX) {
       throw CommandException.usageError(
@@ -102,7 +102,7 @@ public final class SimCommand extends Subcommand {
     selection.resolve(backends, audit);
     boolean passed = runAll();
     if (without != null && passed && !json) {
-      out().println(MutantClassLoader.noFailureMessage(Rule.named(without)));
+      out().println(DisabledRules.noFailureMessage(Rule.named(without)));
     }
     return passed ? 0 : 1;
   }
@@ -173,7 +173,7 @@ public final class SimCommand extends Subcommand {
     String without = selection.disabledRule();
     if (without != null && first) {
       String failure = String.valueOf(run.result().failure());
-      out().println(MutantClassLoader.explainFailure(Rule.named(without), failure));
+      out().println(DisabledRules.explainFailure(Rule.named(without), failure));
     }
   }
 

@@ -4,14 +4,11 @@ package io.quorate.bench.compare;
 
 import io.quorate.bench.ClassLoaders;
 import io.quorate.bench.Forwarding;
-import java.io.IOException;
 import java.net.URI;
 import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Enumeration;
 import java.util.List;
 import java.util.Objects;
 
@@ -20,27 +17,24 @@ import java.util.Objects;
  * older protobuf and Netty versions than Quorate. The jars are loaded on demand from {@code
  * peers/<name>}, next to Quorate's jars or compiled classes.
  *
- * <p>The parent loader provides the JDK, Quorate's classes except the adapter, the logging facade
- * and RocksDB. RocksDB is shared because two versions of its native library in one process would
- * share static variables and crash.
+ * <p>The library shares the logging facade, RocksDB, and all of Quorate's classes but the adapter.
+ * RocksDB is shared because two versions of its native library in one process would share static
+ * variables and crash.
  *
  * <p>When you upgrade a library, compare the dependencies in its POM with {@code bench/pom.xml}.
  */
-final class ThirdPartyClassLoader extends URLClassLoader {
+final class PeerLoader {
   private static final String ADAPTERS = "io.quorate.bench.peers.";
-  private static final List<String> SHARED =
-      List.of("java.", "javax.", "jdk.", "sun.", "io.quorate.", "org.slf4j.", "org.rocksdb.");
+  private static final List<String> SHARED = List.of("io.quorate.", "org.slf4j.", "org.rocksdb.");
 
-  private ThirdPartyClassLoader(URL[] urls) {
-    super("peer", urls, ThirdPartyClassLoader.class.getClassLoader());
-  }
+  private PeerLoader() {}
 
   /** Loads the adapter for a peer, in a new class loader unless it uses Quorate's own gRPC. */
   static Contender load(String peer) {
     if (peer.equals(ContenderRegistry.ECHO) || peer.equals(ContenderRegistry.ETCD)) {
-      return newAdapter(peer, ThirdPartyClassLoader.class.getClassLoader());
+      return newAdapter(peer, PeerLoader.class.getClassLoader());
     }
-    URL own = ClassLoaders.locationOf(ThirdPartyClassLoader.class);
+    URL own = ClassLoaders.locationOf(PeerLoader.class);
     Path directory = findJarDirectory(Path.of(URI.create(own.toString())), peer);
     List<URL> urls = new ArrayList<>(ClassLoaders.jarsIn(directory));
     if (urls.isEmpty()) {
@@ -49,7 +43,7 @@ final class ThirdPartyClassLoader extends URLClassLoader {
               .formatted(peer, directory));
     }
     urls.add(own);
-    ClassLoader loader = new ThirdPartyClassLoader(urls.toArray(URL[]::new));
+    ClassLoader loader = ClassLoaders.isolated("peer", urls, PeerLoader::isShared);
     Contender adapter = ClassLoaders.withContext(loader, () -> newAdapter(peer, loader));
     // The library's threads must inherit its class loader.
     for (String method : List.of("start", "connect")) {
@@ -93,39 +87,7 @@ final class ThirdPartyClassLoader extends URLClassLoader {
     return !Files.isDirectory(beside) && Files.isDirectory(above) ? above : beside;
   }
 
-  @Override
-  protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-    boolean isolated =
-        name.startsWith(ADAPTERS) || SHARED.stream().noneMatch(each -> name.startsWith(each));
-    if (!isolated) {
-      return super.loadClass(name, resolve);
-    }
-    synchronized (getClassLoadingLock(name)) {
-      Class<?> loaded = findLoadedClass(name);
-      if (loaded == null) {
-        try {
-          loaded = findClass(name);
-        } catch (ClassNotFoundException e) {
-          // Fall back to the platform class loader for JDK packages outside java and javax, such as
-          // org.w3c.
-          loaded = ClassLoader.getPlatformClassLoader().loadClass(name);
-        }
-      }
-      return loaded;
-    }
-  }
-
-  @Override
-  public URL getResource(String name) {
-    URL own = findResource(name);
-    return own != null ? own : super.getResource(name);
-  }
-
-  /**
-   * Hides the services and native libraries on Quorate's class path from the third-party library.
-   */
-  @Override
-  public Enumeration<URL> getResources(String name) throws IOException {
-    return findResources(name);
+  private static boolean isShared(String type) {
+    return !type.startsWith(ADAPTERS) && SHARED.stream().anyMatch(type::startsWith);
   }
 }

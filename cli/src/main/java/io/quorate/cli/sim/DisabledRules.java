@@ -5,37 +5,36 @@ package io.quorate.cli.sim;
 import io.quorate.bench.ClassLoaders;
 import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.sim.rule.Rule;
-import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintWriter;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * A class loader that reloads all Quorate classes, replacing the protocols with instrumented
- * versions in which rules can be disabled. These versions are stored as resources of this module,
- * so no other class loader loads them.
+ * Implements {@code sim --without}. It reloads all Quorate classes, replacing the protocols with
+ * instrumented versions in which rules can be disabled. These versions are stored as resources of
+ * this module, so no other class loader loads them.
  */
-final class MutantClassLoader extends ClassLoader {
+final class DisabledRules {
   private static final String NAME = "rules-left-out";
   private static final String PACKAGE_PREFIX = "io.quorate.";
   private static final String COPIES = "rules-left-out/";
 
-  private MutantClassLoader(ClassLoader parent) {
-    super(NAME, parent);
-  }
+  private DisabledRules() {}
 
-  /** Returns true if this code is already running in a {@code MutantClassLoader}. */
+  /** Returns true if this code is already running among the reloaded classes. */
   static boolean isActive() {
-    return NAME.equals(MutantClassLoader.class.getClassLoader().getName());
+    return NAME.equals(DisabledRules.class.getClassLoader().getName());
   }
 
   /**
-   * Prints the available protocol rules, or reruns the command in a {@code MutantClassLoader} with
-   * the given rule disabled. Returns the exit status.
+   * Prints the available protocol rules, or reruns the command among the reloaded classes with the
+   * given rule disabled. Returns the exit status.
    */
   static int run(String rule, CommandSpec command) {
     if (rule.equals("list")) {
@@ -87,7 +86,10 @@ final class MutantClassLoader extends ClassLoader {
   }
 
   private static int execute(CommandLine root, String[] args) {
-    MutantClassLoader loader = new MutantClassLoader(MutantClassLoader.class.getClassLoader());
+    List<URL> path = new ArrayList<>(ClassLoaders.urlsOf(System.getProperty("java.class.path")));
+    path.addFirst(Objects.requireNonNull(DisabledRules.class.getResource("/" + COPIES), COPIES));
+    ClassLoader loader =
+        ClassLoaders.isolated(NAME, path, type -> !type.startsWith(PACKAGE_PREFIX));
     try {
       Class<?> main = loader.loadClass(root.getCommand().getClass().getName());
       return ClassLoaders.withContext(
@@ -98,36 +100,6 @@ final class MutantClassLoader extends ClassLoader {
           });
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("cannot load the protocol classes for --without", e);
-    }
-  }
-
-  @Override
-  protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-    if (!name.startsWith(PACKAGE_PREFIX)) {
-      return super.loadClass(name, resolve);
-    }
-    synchronized (getClassLoadingLock(name)) {
-      Class<?> known = findLoadedClass(name);
-      return known == null ? findClass(name) : known;
-    }
-  }
-
-  @Override
-  protected Class<?> findClass(String name) throws ClassNotFoundException {
-    String file = name.replace('.', '/') + ".class";
-    byte[] copy = read(COPIES + file);
-    byte[] bytes = copy == null ? read(file) : copy;
-    if (bytes == null) {
-      throw new ClassNotFoundException(name);
-    }
-    return defineClass(name, bytes, 0, bytes.length);
-  }
-
-  private byte @Nullable [] read(String resource) throws ClassNotFoundException {
-    try (InputStream in = getParent().getResourceAsStream(resource)) {
-      return in == null ? null : in.readAllBytes();
-    } catch (IOException e) {
-      throw new ClassNotFoundException(resource + " cannot be read", e);
     }
   }
 }

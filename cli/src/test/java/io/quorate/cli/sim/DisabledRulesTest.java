@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * fails when it is disabled.
  */
 @Tag("full")
-class MutantClassLoaderTest {
+class DisabledRulesTest {
   @ParameterizedTest
   @EnumSource
   void scenarioFailsOnlyWithoutRule(Rule rule) {
