@@ -57,6 +57,13 @@ public final class BenchmarkStateMachine implements StateMachine {
     return command;
   }
 
+  /** Encodes the result of a command, or the value of a key. */
+  public static byte[] encode(long value) {
+    byte[] bytes = new byte[Long.BYTES];
+    Bytes.putLong(bytes, 0, value);
+    return bytes;
+  }
+
   /** Returns the query for the 8-byte value of a key. */
   public static byte[] valueOf(int key) {
     byte[] query = new byte[4];
@@ -111,9 +118,7 @@ public final class BenchmarkStateMachine implements StateMachine {
     }
     counts[client]++;
     values[key]++;
-    byte[] answer = new byte[8];
-    Bytes.putLong(answer, 0, values[key]);
-    return answer;
+    return encode(values[key]);
   }
 
   /** Waits without using the CPU, which the replicas share with the load generator. */
@@ -149,9 +154,7 @@ public final class BenchmarkStateMachine implements StateMachine {
   @Override
   public byte[] query(byte[] query) {
     if (query.length == 4) {
-      byte[] answer = new byte[8];
-      Bytes.putLong(answer, 0, values[Bytes.getInt(query, 0)]);
-      return answer;
+      return encode(values[Bytes.getInt(query, 0)]);
     }
     byte[] answer = new byte[counts.length * CLIENT_BYTES];
     for (int client = 0; client < counts.length; client++) {

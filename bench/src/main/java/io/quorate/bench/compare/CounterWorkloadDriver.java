@@ -47,7 +47,7 @@ class CounterWorkloadDriver implements WorkloadDriver {
     return RunHistoryValidator.validate(options, clients, clientStats, group.statesAgree());
   }
 
-  private static byte[] readClientStats(ClusterUnderTest group) {
+  static byte[] readClientStats(ClusterUnderTest group) {
     return group
         .target()
         .readLinearizable(BenchmarkStateMachine.clientStats())

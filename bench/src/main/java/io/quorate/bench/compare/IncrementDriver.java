@@ -2,6 +2,7 @@
 
 package io.quorate.bench.compare;
 
+import io.quorate.core.log.Bytes;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -10,22 +11,25 @@ import java.util.stream.IntStream;
 
 /**
  * Increments counters in a store that keeps no statistics per client, and counts the increments per
- * key instead.
+ * key instead. It sends the usual requests to etcd, where the version of a key is its counter.
  */
-abstract class IncrementDriver implements WorkloadDriver {
-  final CompareOptions options;
+class IncrementDriver extends CounterWorkloadDriver {
   private final AtomicLongArray sent;
   private final AtomicLongArray acknowledged;
 
   IncrementDriver(CompareOptions options) {
-    this.options = options;
+    super(options);
     sent = new AtomicLongArray(options.keys());
     acknowledged = new AtomicLongArray(options.keys());
   }
 
-  abstract byte[] increment(int client, int key, long number);
+  byte[] increment(int client, int key, long number) {
+    return super.command(client, key, number);
+  }
 
-  abstract long decodeCounter(byte[] result);
+  long decodeCounter(byte[] result) {
+    return Bytes.getLong(result, 0);
+  }
 
   boolean wasSent(int key) {
     return sent.get(key) > 0;

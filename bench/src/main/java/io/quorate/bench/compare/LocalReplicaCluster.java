@@ -14,9 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /**
  * A real replica group on free local ports, with a temporary data directory and a network client.
@@ -123,7 +121,7 @@ final class LocalReplicaCluster implements ClusterUnderTest {
 
     return switch (setup.contender()) {
       case ContenderRegistry.ECHO -> new EchoWorkloadDriver(options);
-      case ContenderRegistry.ETCD -> new EtcdWorkloadDriver(options);
+      case ContenderRegistry.ETCD -> new IncrementDriver(options);
       default -> ClusterUnderTest.super.driver(options);
     };
   }
@@ -315,16 +313,12 @@ final class LocalReplicaCluster implements ClusterUnderTest {
   private void stopReplicas() {
     replicas.values().forEach(replica -> shutdowns.add(replica.abort()));
     replicas.clear();
-    CompletableFuture<Void> all =
-        CompletableFuture.allOf(shutdowns.toArray(CompletableFuture[]::new));
-    try {
-      all.get(TIMEOUT_NANOS, TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (ExecutionException | TimeoutException e) {
-      // Ignore the failure. The replicas stop when this process exits, so at worst some files are
-      // left behind.
-    }
+    // Ignore a failure. The replicas stop when this process exits, so at worst some files are left
+    // behind.
+    CompletableFuture.allOf(shutdowns.toArray(CompletableFuture[]::new))
+        .orTimeout(TIMEOUT_NANOS, TimeUnit.NANOSECONDS)
+        .handle((_, _) -> true)
+        .join();
   }
 
   @Override

@@ -114,12 +114,7 @@ final class OverloadRun {
   }
 
   private long appliedCommands() {
-    return BenchmarkStateMachine.appliedCommands(
-        group
-            .target()
-            .readLinearizable(BenchmarkStateMachine.clientStats())
-            .orTimeout(WAIT_MAX.toSeconds(), TimeUnit.SECONDS)
-            .join());
+    return BenchmarkStateMachine.appliedCommands(CounterWorkloadDriver.readClientStats(group));
   }
 
   private void checkApplied(long applied) {

@@ -8,7 +8,6 @@ import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
 import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
-import io.quorate.core.log.Bytes;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
@@ -127,9 +126,7 @@ final class QuorateContender implements Contender {
    * result.
    */
   private static byte[] encodeIndex(Receipt receipt) {
-    byte[] bytes = new byte[Long.BYTES];
-    Bytes.putLong(bytes, 0, receipt.index());
-    return bytes;
+    return BenchmarkStateMachine.encode(receipt.index());
   }
 
   private record LocalReplica(QuorateNode node, StallableDisk disk, boolean customMachine)

@@ -140,9 +140,9 @@ public final class Benchmarks {
   private static JmhOutputMonitor monitor(
       BenchmarkSelection selection, PrintStream log, String phase) {
     return selection.isCompact()
-        ? JmhOutputMonitor.compact(log, phase)
-        : JmhOutputMonitor.full(
-            log, selection.commandLine().verbosity().orElse(VerboseMode.NORMAL));
+        ? new JmhOutputMonitor(log, VerboseMode.SILENT, phase)
+        : new JmhOutputMonitor(
+            log, selection.commandLine().verbosity().orElse(VerboseMode.NORMAL), null);
   }
 
   /** Runs all rounds, and merges their results as if each round had been a fork. */

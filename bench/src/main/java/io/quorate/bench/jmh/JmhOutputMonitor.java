@@ -29,7 +29,13 @@ final class JmhOutputMonitor {
   private String current = "";
   private boolean failed;
 
-  private JmhOutputMonitor(PrintStream out, VerboseMode verbosity, @Nullable String phase) {
+  /**
+   * Creates a monitor.
+   *
+   * @param phase the label of a line per benchmark, which the details of a failure follow, or null
+   *     to print only JMH's output
+   */
+  JmhOutputMonitor(PrintStream out, VerboseMode verbosity, @Nullable String phase) {
     this.out = out;
     this.phase = phase;
     OutputFormat wrapped = OutputFormatFactory.createFormatInstance(out, verbosity);
@@ -63,16 +69,6 @@ final class JmhOutputMonitor {
   /** Returns the output to pass to JMH. */
   OutputFormat format() {
     return format;
-  }
-
-  /** Returns a monitor that prints JMH's usual output. */
-  static JmhOutputMonitor full(PrintStream out, VerboseMode verbosity) {
-    return new JmhOutputMonitor(out, verbosity, null);
-  }
-
-  /** Returns a monitor that prints a line per benchmark, and the details of failures. */
-  static JmhOutputMonitor compact(PrintStream out, String phase) {
-    return new JmhOutputMonitor(out, VerboseMode.SILENT, phase);
   }
 
   /** Returns the names and parameters of the benchmarks that failed. */

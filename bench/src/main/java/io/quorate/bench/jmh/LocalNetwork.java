@@ -25,37 +25,30 @@ final class LocalNetwork {
 
   /** Returns a transport for one replica. */
   Transport transportFor(NodeId self) {
-    return new LocalTransport(self);
-  }
+    return new Transport() {
 
-  private final class LocalTransport implements Transport {
-    private final NodeId self;
-
-    LocalTransport(NodeId self) {
-      this.self = self;
-    }
-
-    @Override
-    public void start(Listener listener) {
-      listeners.put(self, listener);
-    }
-
-    @Override
-    public void send(NodeId to, List<ProtocolMessage> messages) {
-      Listener listener = listeners.get(to);
-      if (listener == null) {
-        return; // Drop the messages, because the receiver has not started yet or is closed.
+      @Override
+      public void start(Listener listener) {
+        listeners.put(self, listener);
       }
-      for (int i = 0; i < messages.size(); i++) {
-        listener.onMessage(self, roundTrip(messages.get(i)));
-      }
-      listener.flush();
-    }
 
-    @Override
-    public void close() {
-      listeners.remove(self);
-    }
+      @Override
+      public void send(NodeId to, List<ProtocolMessage> messages) {
+        Listener listener = listeners.get(to);
+        if (listener == null) {
+          return; // Drop the messages, because the receiver has not started yet or is closed.
+        }
+        for (int i = 0; i < messages.size(); i++) {
+          listener.onMessage(self, roundTrip(messages.get(i)));
+        }
+        listener.flush();
+      }
+
+      @Override
+      public void close() {
+        listeners.remove(self);
+      }
+    };
   }
 
   private ProtocolMessage roundTrip(ProtocolMessage message) {

@@ -53,9 +53,9 @@ final class MetricRanking {
         && !FailureTolerance.isWeaker(results, row)
         && row.has(metric)
         && row.history().passed()
-        && (metric.isExact() || !RunWarnings.usedBurstAllowance(row))
-        && !(metric.isLatency() && RunWarnings.missedRate(row))
-        && !(metric.better == Metric.Direction.LESS && RunWarnings.hasEmptyRound(row));
+        && (metric.isExact() || !row.hasWarning(RunWarnings.BURST))
+        && !(metric.isLatency() && row.hasWarning(RunWarnings.RATE_MISSED))
+        && !(metric.better == Metric.Direction.LESS && row.hasWarning(RunWarnings.EMPTY_ROUND));
   }
 
   /** Returns the eligible rows, best first. */
@@ -84,7 +84,7 @@ final class MetricRanking {
       return better != worse;
     }
     boolean mayCatchUp =
-        RunWarnings.isCold(worseRow)
+        worseRow.hasWarning(RunWarnings.COLD)
             && Math.max(better, worse) <= WARM_UP_GAIN_MAX * Math.min(better, worse);
     RelativeDifference difference = test(worseRow, betterRow);
     return !mayCatchUp

@@ -133,6 +133,11 @@ record ResultRow(
     return contender.equals(ContenderRegistry.ECHO);
   }
 
+  /** Returns true if this row has a warning that starts with a constant of {@link RunWarnings}. */
+  boolean hasWarning(String prefix) {
+    return remarks.stream().anyMatch(remark -> remark.startsWith(prefix));
+  }
+
   boolean usesBucket() {
     return has(Metric.REQUESTS);
   }

@@ -10,34 +10,14 @@ import org.apache.commons.math3.stat.StatUtils;
 
 /** Generates warnings about conditions that make a benchmark result unreliable. */
 final class RunWarnings {
-  private static final String COLD = "still warming up";
-  private static final String RATE_MISSED = "did not reach --rate";
-  private static final String BURST = "ran on the burst allowance";
-  private static final String EMPTY_ROUND = "no call completed in a round";
+  static final String COLD = "still warming up";
+  static final String RATE_MISSED = "did not reach --rate";
+  static final String BURST = "ran on the burst allowance";
+  static final String EMPTY_ROUND = "no call completed in a round";
   private static final int RATE_PERCENT_MIN = 95;
   private static final int PUT_LIMIT_TOLERANCE_PERCENT = 10;
 
   private RunWarnings() {}
-
-  static boolean isCold(ResultRow row) {
-    return hasWarning(row, COLD);
-  }
-
-  static boolean missedRate(ResultRow row) {
-    return hasWarning(row, RATE_MISSED);
-  }
-
-  static boolean usedBurstAllowance(ResultRow row) {
-    return hasWarning(row, BURST);
-  }
-
-  static boolean hasEmptyRound(ResultRow row) {
-    return hasWarning(row, EMPTY_ROUND);
-  }
-
-  private static boolean hasWarning(ResultRow row, String prefix) {
-    return row.remarks().stream().anyMatch(remark -> remark.startsWith(prefix));
-  }
 
   /** Returns the warnings for the rounds of one contender. */
   static List<String> of(List<ResultRun> runs) {

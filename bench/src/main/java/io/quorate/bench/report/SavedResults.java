@@ -20,19 +20,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A {@code results.json} from an earlier comparison. */
-public final class SavedResults {
+public record SavedResults(Path file, Results results) {
   static final String PUT_BURST_KEY = "quorate.s3.put-burst";
 
   private static final DataSize FILE_SIZE_MAX = DataSize.ofMebibytes(64);
   private static final String HINT = ". Pass a results.json written by 'quorate compare'";
-
-  private final Path file;
-  private final Results results;
-
-  private SavedResults(Path file, Results results) {
-    this.file = file;
-    this.results = results;
-  }
 
   /**
    * Reads a file, or the {@code results.json} in a directory.
@@ -89,14 +81,6 @@ public final class SavedResults {
           .collect(Collectors.joining("/", ": /", " is missing or has the wrong type"));
     }
     return " is not valid JSON";
-  }
-
-  Path file() {
-    return file;
-  }
-
-  public Results results() {
-    return results;
   }
 
   /** Returns the warm-up duration of the saved comparison, or null if the warm-up was automatic. */

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Renders the report section that lists the machine, versions and options. */
 final class SetupSectionRenderer {
@@ -99,9 +100,7 @@ final class SetupSectionRenderer {
 
   private static String formatValue(String key, JsonNode value) {
     if (value.isArray()) {
-      StringBuilder items = new StringBuilder();
-      value.forEach(each -> items.append(items.isEmpty() ? "" : ", ").append(each.asText()));
-      return items.toString();
+      return value.valueStream().map(JsonNode::asText).collect(Collectors.joining(", "));
     }
     return value.isIntegralNumber() && !key.equals("seed")
         ? ReportNumberFormatter.formatNumber(value.longValue())

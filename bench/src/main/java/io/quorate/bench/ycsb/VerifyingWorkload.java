@@ -4,9 +4,9 @@ package io.quorate.bench.ycsb;
 
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.Vector;
+import site.ycsb.BasicDB;
 import site.ycsb.ByteIterator;
 import site.ycsb.DB;
 import site.ycsb.Status;
@@ -53,8 +53,11 @@ public final class VerifyingWorkload extends CoreWorkload {
     Measurements.getMeasurements().reportStatus("VERIFY", Status.UNEXPECTED_STATE);
   }
 
-  /** Intercepts the results of scans, which the core workload discards. */
-  private final class ScanVerifier extends DB {
+  /**
+   * Intercepts the results of scans, which the core workload discards. A scan calls no other
+   * method.
+   */
+  private final class ScanVerifier extends BasicDB {
     private final DB db;
 
     ScanVerifier(DB db) {
@@ -71,27 +74,6 @@ public final class VerifyingWorkload extends CoreWorkload {
       Status status = db.scan(table, start, count, fields, rows);
       verifyScan(start, count, rows);
       return status;
-    }
-
-    @Override
-    public Status read(
-        String table, String key, Set<String> fields, Map<String, ByteIterator> row) {
-      return db.read(table, key, fields, row);
-    }
-
-    @Override
-    public Status update(String table, String key, Map<String, ByteIterator> values) {
-      return db.update(table, key, values);
-    }
-
-    @Override
-    public Status insert(String table, String key, Map<String, ByteIterator> values) {
-      return db.insert(table, key, values);
-    }
-
-    @Override
-    public Status delete(String table, String key) {
-      return db.delete(table, key);
     }
   }
 }

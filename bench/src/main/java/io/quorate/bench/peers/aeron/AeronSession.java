@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -76,10 +77,6 @@ final class AeronSession implements EgressListener {
       answer.completeExceptionally(
           new Overloaded("the cluster did not accept the request", Duration.ofMillis(5)));
     }
-
-    void unclear(String why) {
-      answer.completeExceptionally(new Indeterminate(why));
-    }
   }
 
   AeronSession(ClusterUnderTestConfig setup) {
@@ -126,7 +123,7 @@ final class AeronSession implements EgressListener {
     CloseHelper.closeAll(AeronContender.QUIET, cluster, connecting);
     cluster = null;
     connecting = null;
-    failInFlight("the client session ended");
+    failInFlight(_ -> true, "the client session ended");
   }
 
   private void connect(Aeron aeron) {
@@ -155,7 +152,8 @@ final class AeronSession implements EgressListener {
     if (now - keptAlive > KEEP_ALIVE_NANOS) {
       keptAlive = now;
       client.sendKeepAlive();
-      expireInFlight(now);
+      expireQueued(now);
+      failInFlight(call -> call.isLate(now), "the request timed out");
     }
     return work;
   }
@@ -197,26 +195,11 @@ final class AeronSession implements EgressListener {
     }
   }
 
-  private void expireInFlight(long now) {
-    expireQueued(now);
-    List<Call> late = new ArrayList<>();
-    taken
-        .values()
-        .removeIf(call -> {
-          boolean isLate = call.isLate(now);
-          if (isLate) {
-            late.add(call);
-          }
-          return isLate;
-        });
-    late.forEach(call -> call.unclear("the request timed out"));
-  }
-
-  /** Fails all accepted calls as indeterminate. */
-  private void failInFlight(String why) {
-    List<Call> all = new ArrayList<>(taken.values());
-    taken.clear();
-    all.forEach(call -> call.unclear(why));
+  /** Fails the selected accepted calls as indeterminate. */
+  private void failInFlight(Predicate<Call> selected, String why) {
+    List<Call> failed = new ArrayList<>();
+    taken.values().removeIf(call -> selected.test(call) && failed.add(call));
+    failed.forEach(call -> call.answer.completeExceptionally(new Indeterminate(why)));
   }
 
   @Override
@@ -231,6 +214,6 @@ final class AeronSession implements EgressListener {
   /** Fails the calls that the previous leader accepted, because they will get no response. */
   @Override
   public void onNewLeader(long session, long term, int leader, String ingressEndpoints) {
-    failInFlight("the leader changed before the response arrived");
+    failInFlight(_ -> true, "the leader changed before the response arrived");
   }
 }

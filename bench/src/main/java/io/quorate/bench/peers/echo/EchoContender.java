@@ -17,12 +17,12 @@ import io.quorate.bench.compare.ContenderDescription;
 import io.quorate.bench.compare.LoadClient;
 import io.quorate.bench.compare.Replica;
 import io.quorate.bench.compare.RunFailedException;
+import io.quorate.bench.peers.LibraryReplica;
 import io.quorate.core.runtime.ProcessResources;
 import io.quorate.grpc.EventLoops;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * A gRPC server that answers each message at once, with its first eight bytes, which is the size of
@@ -66,7 +66,12 @@ public final class EchoContender implements Contender {
                     .build())
             .build();
     try {
-      return new EchoServer(server.start(), node == 1);
+      server.start();
+      return new LibraryReplica(
+          setup.machine(),
+          () -> new Replica.Status(node == 1, 0, 0),
+          server::shutdownNow,
+          () -> {});
     } catch (IOException e) {
       throw new RunFailedException("failed to start the echo server: " + e, e);
     }
@@ -95,24 +100,6 @@ public final class EchoContender implements Contender {
     @Override
     public void onCompleted() {
       responses.onCompleted();
-    }
-  }
-
-  private record EchoServer(Server server, boolean first) implements Replica {
-    @Override
-    public Status status() {
-      return new Status(first, 0, 0);
-    }
-
-    @Override
-    public byte[] clientStats() {
-      return new byte[0];
-    }
-
-    @Override
-    public CompletableFuture<Void> abort() {
-      server.shutdownNow();
-      return CompletableFuture.completedFuture(null);
     }
   }
 }

@@ -2,6 +2,8 @@
 
 package io.quorate.bench.peers.etcd;
 
+import static io.quorate.bench.compare.BenchmarkStateMachine.encode;
+
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.PutRequest;
@@ -13,7 +15,6 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.quorate.bench.compare.LoadClient;
 import io.quorate.bench.peers.LoopbackChannels;
-import io.quorate.core.log.Bytes;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -129,12 +130,6 @@ final class EtcdLoadClient implements LoadClient {
   @Override
   public CompletableFuture<byte[]> readLinearizable(byte[] query) {
     return read(0, query);
-  }
-
-  private static byte[] encode(long counter) {
-    byte[] bytes = new byte[Long.BYTES];
-    Bytes.putLong(bytes, 0, counter);
-    return bytes;
   }
 
   private <Q, R> CompletableFuture<R> call(int client, MethodDescriptor<Q, R> method, Q request) {

@@ -8,7 +8,6 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.quorate.api.error.Indeterminate;
 import io.quorate.api.error.Overloaded;
 import io.quorate.bench.compare.LoadClient;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -104,14 +103,11 @@ final class JraftLoadClient implements LoadClient {
       }
       switch (response.kind()) {
         case RpcMessage.ANSWER -> answer.complete(response.body());
-        case RpcMessage.NOT_LEADER ->
-            tryAnother(asked, new String(response.body(), StandardCharsets.UTF_8));
+        case RpcMessage.NOT_LEADER -> tryAnother(asked, response.text());
         case RpcMessage.BUSY ->
             answer.completeExceptionally(
                 new Overloaded("too many requests are in flight", Duration.ofMillis(PAUSE_MILLIS)));
-        default ->
-            answer.completeExceptionally(
-                new Indeterminate(new String(response.body(), StandardCharsets.UTF_8)));
+        default -> answer.completeExceptionally(new Indeterminate(response.text()));
       }
     }
 

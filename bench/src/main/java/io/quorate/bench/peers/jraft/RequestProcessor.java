@@ -11,7 +11,6 @@ import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import io.quorate.bench.compare.BenchmarkStateMachine;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +40,7 @@ final class RequestProcessor implements RpcProcessor<RpcMessage> {
   private static RpcMessage notLeader(@Nullable Node raft) {
     @Nullable PeerId leader = raft == null ? null : raft.getLeaderId();
     String address = leader == null || leader.isEmpty() ? "" : leader.toString();
-    return new RpcMessage(RpcMessage.NOT_LEADER, address.getBytes(StandardCharsets.UTF_8));
+    return new RpcMessage(RpcMessage.NOT_LEADER, address);
   }
 
   /**
@@ -72,8 +71,7 @@ final class RequestProcessor implements RpcProcessor<RpcMessage> {
       caller.sendResponse(
           status.isOk()
               ? new RpcMessage(RpcMessage.ANSWER, counters.queryLocked(query))
-              : new RpcMessage(
-                  RpcMessage.UNCLEAR, String.valueOf(status).getBytes(StandardCharsets.UTF_8)));
+              : new RpcMessage(RpcMessage.UNCLEAR, String.valueOf(status)));
     }
   }
 }

@@ -2,13 +2,12 @@
 
 package io.quorate.bench.peers.jraft;
 
-import java.io.Serial;
 import java.io.Serializable;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** A call or response on the wire: a type byte followed by the command, query or result. */
-final class RpcMessage implements Serializable {
-  @Serial private static final long serialVersionUID = 1L;
+record RpcMessage(byte kind, byte[] body) implements Serializable {
 
   /** A request to replicate a command. */
   static final byte WRITE = 1;
@@ -28,20 +27,12 @@ final class RpcMessage implements Serializable {
   /** The outcome is unknown. The body gives the reason. */
   static final byte UNCLEAR = 6;
 
-  private final byte kind;
-  private final byte[] body;
-
-  RpcMessage(byte kind, byte[] body) {
-    this.kind = kind;
-    this.body = body;
+  RpcMessage(byte kind, String text) {
+    this(kind, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  byte kind() {
-    return kind;
-  }
-
-  byte[] body() {
-    return body;
+  String text() {
+    return new String(body, StandardCharsets.UTF_8);
   }
 
   byte[] encode() {

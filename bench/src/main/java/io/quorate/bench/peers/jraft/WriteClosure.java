@@ -6,7 +6,6 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcContext;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** The completion callback of a command, which responds to its caller. */
@@ -37,7 +36,6 @@ final class WriteClosure implements Closure {
     }
     // The outcome is unknown, because a leader that steps down returns the same error whether or
     // not it has appended the command.
-    return new RpcMessage(
-        RpcMessage.UNCLEAR, String.valueOf(status).getBytes(StandardCharsets.UTF_8));
+    return new RpcMessage(RpcMessage.UNCLEAR, String.valueOf(status));
   }
 }
