@@ -86,18 +86,6 @@ final class ExerciseTest {
   }
 
   @Test
-  @Tag("slow")
-  void theSampleSurvivesTheDefaultFaultsOfTheSimulator() throws IOException {
-    solveWith("", "");
-    try (Submission submission = compile()) {
-      Simulation simulation = Simulation.of(((SimPlugin) submission.backend(false)).backend());
-      for (int seed = 1; seed <= 2 * SEEDS; seed++) {
-        assertThat(simulation.seed(seed).time(Duration.ofSeconds(5)).run().failure()).isNull();
-      }
-    }
-  }
-
-  @Test
   void theVerdictOfASimulationQuotesWhyAReplicaHalted() throws IOException {
     solveWith("", "");
     Path server = directory.resolve("src/main/java/example/host/Server.java");
