@@ -8,11 +8,10 @@ import io.quorate.api.NodeId;
 import io.quorate.cli.admin.GroupHealthCheck.CheckResult;
 import io.quorate.cli.admin.GroupHealthCheck.Finding;
 import io.quorate.cli.admin.GroupHealthCheck.StatusSample;
+import io.quorate.cli.support.ClientCommand;
 import io.quorate.cli.support.ErrorHandler;
-import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.LeaderLookup;
-import io.quorate.cli.support.Subcommand;
 import io.quorate.cli.support.Table;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.GroupStatus;
@@ -28,7 +27,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code quorate admin check}: checks disks, network and clocks against the group's settings. */
@@ -41,45 +39,42 @@ import picocli.CommandLine.Option;
           + " read-only. Run it while the group is under normal load.",
       "Exits with status 1 if any check fails."
     })
-final class CheckCommand extends Subcommand {
+final class CheckCommand extends ClientCommand {
   private static final String BOOTSTRAP_ADVICE =
       "set 'bootstrap = never' on every replica, so that an empty disk or bucket cannot start a"
           + " second group";
-
-  @Mixin private GroupConnectionOptions group;
 
   @Option(names = "--json", description = "Print one JSON object instead of a table.")
   private boolean json;
 
   @Override
-  public Integer call() {
+  protected int run(QuorateClient client) {
     List<Finding> findings = new ArrayList<>();
-    try (QuorateClient client = group.connect()) {
-      GroupStatus status = GroupStatus.discover(client, group.statusTimeout());
-      SortedMap<NodeId, StatusSample> samples = new TreeMap<>();
-      for (NodeId node : status.failures().keySet()) {
-        findings.add(
-            new Finding(node, "health", CheckResult.BAD, LeaderLookup.failureOf(status, node)));
-      }
-      for (NodeId node : status.reports().keySet()) {
-        try {
-          // Request the status again, so that the timing excludes connection setup.
-          samples.put(node, fetchStatus(client, node, group.statusTimeout()));
-        } catch (CompletionException e) {
-          String reason = ErrorHandler.describe(e);
-          findings.add(new Finding(node, "health", CheckResult.BAD, reason));
-        }
-      }
-      findings.addAll(
-          GroupHealthCheck.evaluate(
-              samples,
-              status.leader().map(ReplicaReport::node).orElse(null),
-              group
-                  .settings()
-                  .filter(settings -> usesConfiguredBackend(settings, samples))
-                  .map(CheckCommand::electionTimeout)
-                  .orElse(null)));
+
+    GroupStatus status = GroupStatus.discover(client, group.statusTimeout());
+    SortedMap<NodeId, StatusSample> samples = new TreeMap<>();
+    for (NodeId node : status.failures().keySet()) {
+      findings.add(
+          new Finding(node, "health", CheckResult.BAD, LeaderLookup.failureOf(status, node)));
     }
+    for (NodeId node : status.reports().keySet()) {
+      try {
+        // Request the status again, so that the timing excludes connection setup.
+        samples.put(node, fetchStatus(client, node, group.statusTimeout()));
+      } catch (CompletionException e) {
+        String reason = ErrorHandler.describe(e);
+        findings.add(new Finding(node, "health", CheckResult.BAD, reason));
+      }
+    }
+    findings.addAll(
+        GroupHealthCheck.evaluate(
+            samples,
+            status.leader().map(ReplicaReport::node).orElse(null),
+            group
+                .settings()
+                .filter(settings -> usesConfiguredBackend(settings, samples))
+                .map(CheckCommand::electionTimeout)
+                .orElse(null)));
     PrintWriter out = out();
     boolean passed = findings.stream().noneMatch(each -> each.result() == CheckResult.BAD);
     List<String> recommendations =

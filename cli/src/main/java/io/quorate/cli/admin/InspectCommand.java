@@ -8,6 +8,7 @@ import io.quorate.bench.compare.PriceList;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.Json;
+import io.quorate.cli.support.LongRange;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.core.apply.LoggedCommand;
 import io.quorate.node.OfflineCommandReader;
@@ -69,7 +70,7 @@ final class InspectCommand extends Subcommand {
       throw CommandException.usageError("pass either <data-dir> or --config <file>");
     }
     if (commands != null) {
-      return listCommands(IndexRange.parse(commands), out);
+      return listCommands(commands, out);
     }
     if (dataDirectory != null && json) {
       throw CommandException.usageError("--json requires --config");
@@ -89,15 +90,21 @@ final class InspectCommand extends Subcommand {
     return intact ? 0 : 1;
   }
 
-  private int listCommands(IndexRange range, PrintWriter out) {
+  private int listCommands(String text, PrintWriter out) {
+    LongRange range = LongRange.parse(text).filter(parsed -> parsed.first() >= 0).orElse(null);
+    if (range == null) {
+      throw CommandException.usageError(
+          "--commands must be an index or an ascending range such as 4700..4711, was \"%s\""
+              .formatted(text));
+    }
     rejectCombination("--commands", "--json");
     Consumer<LoggedCommand> listing =
         new LoggedCommandPrinter(out).andThen(_ -> stopIfOutputLost());
     OfflineCommandReader.Summary log =
         directory != null
-            ? OfflineCommandReader.inDirectory(directory, range.from(), range.to(), listing)
+            ? OfflineCommandReader.inDirectory(directory, range.first(), range.last(), listing)
             : OfflineCommandReader.inBucket(
-                Objects.requireNonNull(config), range.from(), range.to(), listing);
+                Objects.requireNonNull(config), range.first(), range.last(), listing);
     log.damage().forEach(damage -> printField("damaged", damage, out));
     if (log.matches() == 0) {
       throw CommandException.failed(

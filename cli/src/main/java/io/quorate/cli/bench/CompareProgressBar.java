@@ -6,7 +6,6 @@ import io.quorate.bench.compare.CompareOptions;
 import io.quorate.bench.compare.ComparisonRunner;
 import io.quorate.bench.compare.ParameterSweep;
 import io.quorate.cli.support.ProgressBar;
-import io.quorate.cli.support.Terminal;
 import io.quorate.node.config.Quantities;
 import java.io.PrintWriter;
 import java.util.HashMap;
@@ -38,7 +37,7 @@ final class CompareProgressBar implements ComparisonRunner.Progress, AutoCloseab
       PrintWriter err, boolean verbose, ParameterSweep sweep, IntConsumer beforeRound) {
     this.beforeRound = beforeRound;
     this.err = err;
-    this.redraw = Terminal.isInteractive() && !verbose;
+    this.redraw = ProgressBar.canRedraw() && !verbose;
     this.verbose = verbose;
     CompareOptions options = sweep.points().getFirst();
     totalRuns = sweep.runs() + (options.hasWarmUpRound() ? sweep.runs() / options.repeat() : 0);

@@ -6,9 +6,9 @@ import io.quorate.bench.FileErrors;
 import io.quorate.bench.faults.FaultMatrix;
 import io.quorate.bench.faults.FaultScenario;
 import io.quorate.bench.report.FaultMatrixSection;
-import io.quorate.cli.sim.SeedRange;
 import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
+import io.quorate.cli.support.LongRange;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.sim.Backends;
 import io.quorate.sim.trace.TraceLog;
@@ -54,9 +54,9 @@ public final class FaultsCommand extends Subcommand {
       names = "--seed",
       paramLabel = "N|A..B",
       defaultValue = "1.." + FaultMatrix.DEFAULT_SEEDS,
-      converter = SeedRange.Converter.class,
+      converter = LongRange.SeedConverter.class,
       description = "A seed, or a range of seeds (default: ${DEFAULT-VALUE}).")
-  private SeedRange seeds;
+  private LongRange seeds;
 
   @Option(
       names = "--trace",

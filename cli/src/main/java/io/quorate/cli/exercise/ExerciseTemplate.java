@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.commons.io.file.PathUtils;
 
 /** Derives the exercise from the teaching Raft by removing the method bodies of its rules. */
 final class ExerciseTemplate {
@@ -40,7 +41,8 @@ final class ExerciseTemplate {
 
   static void create(Path directory) throws IOException {
     String solution = Files.readString(solution()).replace("\r\n", "\n");
-    if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS) && !isEmptyDirectory(directory)) {
+    if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)
+        && !(Files.isDirectory(directory) && PathUtils.isEmptyDirectory(directory))) {
       throw CommandException.usageError(
           directory + " already exists. Choose a new or empty directory");
     }
@@ -64,15 +66,6 @@ final class ExerciseTemplate {
   static List<Path> filesIn(Path tree) throws IOException {
     try (Stream<Path> files = Files.walk(tree)) {
       return files.filter(Files::isRegularFile).sorted().toList();
-    }
-  }
-
-  private static boolean isEmptyDirectory(Path path) throws IOException {
-    if (!Files.isDirectory(path)) {
-      return false;
-    }
-    try (Stream<Path> files = Files.list(path)) {
-      return files.findAny().isEmpty();
     }
   }
 }

@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.bench.FileErrors;
 import io.quorate.bench.Launcher;
 import io.quorate.cli.exercise.Grader.FailedRun;
-import io.quorate.cli.sim.SeedRange;
 import io.quorate.cli.support.CommandException;
+import io.quorate.cli.support.LongRange;
 import io.quorate.cli.support.Subcommand;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,9 +51,9 @@ final class GradeCommand extends Subcommand {
       names = "--seed",
       paramLabel = "<n|a..b>",
       defaultValue = "1..5",
-      converter = SeedRange.Converter.class,
+      converter = LongRange.SeedConverter.class,
       description = "The seeds with which each test runs; default ${DEFAULT-VALUE}.")
-  private SeedRange seeds;
+  private LongRange seeds;
 
   @Option(
       names = "--json",

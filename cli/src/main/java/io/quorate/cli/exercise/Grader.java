@@ -4,8 +4,8 @@ package io.quorate.cli.exercise;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.cli.sim.SeedRange;
 import io.quorate.cli.support.Json;
+import io.quorate.cli.support.LongRange;
 import io.quorate.core.port.Backend;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -26,7 +26,7 @@ final class Grader {
 
   /** Returns the first seed with which a test fails, or null if it passes with all. */
   static @Nullable FailedRun run(
-      Stage stage, Stage.Test test, Submission submission, SeedRange seeds)
+      Stage stage, Stage.Test test, Submission submission, LongRange seeds)
       throws InterruptedException {
     Backend backend = submission.backend(stage.electionsOnly());
     for (long i = 0; i < seeds.count(); i++) {
@@ -45,7 +45,7 @@ final class Grader {
    *
    * @param submission null if it does not compile
    */
-  static ObjectNode runAll(List<Stage> stages, @Nullable Submission submission, SeedRange seeds)
+  static ObjectNode runAll(List<Stage> stages, @Nullable Submission submission, LongRange seeds)
       throws InterruptedException {
     ObjectNode report =
         Json.object().put("compiled", submission != null).put("passed", submission != null);

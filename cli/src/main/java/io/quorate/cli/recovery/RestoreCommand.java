@@ -96,29 +96,14 @@ public final class RestoreCommand extends Subcommand {
 
   private void print(RestorePlan plan, PrintWriter out) {
     out.println(from + " contains " + BackupManifestFormatter.describe(plan.manifest()));
-    String verb = dryRun ? "would be" : "is";
+    String group =
+        "group %s (%s) %s".formatted(plan.group(), plan.backend(), dryRun ? "would be" : "is");
     if (plan.folders().isEmpty()) {
-      out.println(
-          "group "
-              + plan.group()
-              + " ("
-              + plan.backend()
-              + ") "
-              + verb
-              + " restored to its bucket");
+      out.println(group + " restored to its bucket");
     }
     plan.folders()
-        .forEach((member, folder) ->
-            out.println(
-                member
-                    + " of group "
-                    + plan.group()
-                    + " ("
-                    + plan.backend()
-                    + ") "
-                    + verb
-                    + " prepared in "
-                    + folder));
+        .forEach(
+            (member, folder) -> out.println(member + " of " + group + " prepared in " + folder));
     out.println(
         "new epochs will be greater than "
             + plan.epoch()

@@ -8,8 +8,6 @@ import io.quorate.cli.support.ErrorHandler;
 import io.quorate.node.ServeSettings;
 import io.quorate.node.ServeSettings.LogLevel;
 import io.quorate.node.config.ConfigurationException;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.function.Supplier;
@@ -36,7 +34,7 @@ final class LogLevelReloader {
     this.file = file;
     this.reader = reader;
     this.level = level;
-    this.lastModified = lastModifiedMillis();
+    this.lastModified = file.toFile().lastModified();
   }
 
   /** Configures logging for this process. Must be called before the first logger is created. */
@@ -53,7 +51,8 @@ final class LogLevelReloader {
 
   /** Reloads the log level if the configuration file has changed. */
   void reloadIfChanged() {
-    long now = lastModifiedMillis();
+    // This is 0 if the file is missing, for example while an editor is replacing it.
+    long now = file.toFile().lastModified();
     if (now == lastModified || now == 0) {
       return;
     }
@@ -71,18 +70,6 @@ final class LogLevelReloader {
     } catch (ConfigurationException e) {
       rootLogger.warn(
           "cannot reload {}; the log level stays {}: {}", file, level, ErrorHandler.describe(e));
-    }
-  }
-
-  /**
-   * Returns the file's modification time, or 0 if the file is missing, for example while an editor
-   * is replacing it.
-   */
-  private long lastModifiedMillis() {
-    try {
-      return Files.getLastModifiedTime(file).toMillis();
-    } catch (IOException e) {
-      return 0;
     }
   }
 }

@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -65,14 +66,13 @@ public final class LabCommand extends Subcommand {
 
   /** Returns the directory of the most recently built page. */
   static Path findPageDirectory(Path root) {
-    Path newest = null;
-    for (String directory : DIRECTORIES) {
-      Path program = root.resolve(directory).resolve("lab-wasm.pack");
-      if (Files.exists(program) && (newest == null || isNewer(program, newest))) {
-        newest = program;
-      }
-    }
-    Path directory = newest == null ? null : newest.toAbsolutePath().normalize().getParent();
+    Path directory =
+        DIRECTORIES.stream()
+            .map(name -> root.resolve(name).resolve("lab-wasm.pack"))
+            .filter(Files::exists)
+            .max(Comparator.comparingLong(program -> program.toFile().lastModified()))
+            .map(program -> program.toAbsolutePath().normalize().getParent())
+            .orElse(null);
     if (directory == null) {
       throw CommandException.usageError(
           Files.exists(root.resolve("lib/jdk.sh"))
@@ -82,14 +82,6 @@ public final class LabCommand extends Subcommand {
                   + " lab/page -am'");
     }
     return directory;
-  }
-
-  private static boolean isNewer(Path one, Path other) {
-    try {
-      return Files.getLastModifiedTime(one).compareTo(Files.getLastModifiedTime(other)) > 0;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   static HttpServer start(Path directory, int port) {

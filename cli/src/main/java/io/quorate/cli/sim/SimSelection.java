@@ -7,6 +7,7 @@ import io.quorate.bench.Launcher;
 import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.CommandPart;
+import io.quorate.cli.support.LongRange;
 import io.quorate.node.config.DataSize;
 import io.quorate.node.config.TextFiles;
 import io.quorate.sim.Backends;
@@ -53,10 +54,10 @@ final class SimSelection extends CommandPart {
   @Option(
       names = "--seed",
       paramLabel = "<n|a..b>",
-      converter = SeedRange.Converter.class,
+      converter = LongRange.SeedConverter.class,
       description =
           "The random seed, or a range such as 1..1000 to run one simulation per seed; default 1.")
-  private @Nullable SeedRange givenSeeds;
+  private @Nullable LongRange givenSeeds;
 
   @Option(
       names = "--time",
@@ -129,8 +130,8 @@ final class SimSelection extends CommandPart {
     return seeds().count() == 1;
   }
 
-  private SeedRange seeds() {
-    return givenSeeds == null ? new SeedRange(1, 1) : givenSeeds;
+  private LongRange seeds() {
+    return givenSeeds == null ? new LongRange(1, 1) : givenSeeds;
   }
 
   void checkOptions() {

@@ -4,6 +4,7 @@ package io.quorate.cli.status;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.bench.compare.PriceList;
+import io.quorate.core.port.ReplicaReport;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -23,10 +24,8 @@ record ObjectStoreLoad(long intervalMillis, long writes, long reads, double doll
   private static final String UPTIME = "uptime_ms";
   private static final double MILLIS_PER_HOUR = 3_600_000;
 
-  /** Returns true if the counters belong to a replica that uses an object store. */
-  static boolean hasStoreCounters(SortedMap<String, Long> counters) {
-    SortedMap<String, Long> tail = counters.tailMap(COUNTERS);
-    return !tail.isEmpty() && tail.firstKey().startsWith(COUNTERS);
+  static boolean usesObjectStore(ReplicaReport report) {
+    return report.counters().keySet().stream().anyMatch(name -> name.startsWith(COUNTERS));
   }
 
   /**

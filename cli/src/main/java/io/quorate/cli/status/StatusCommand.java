@@ -96,7 +96,7 @@ public final class StatusCommand extends Subcommand {
       Duration timeout = group.statusTimeout();
       GroupStatus responses = GroupStatus.discover(client, timeout);
       SortedMap<NodeId, ObjectStoreLoad> loads = new TreeMap<>();
-      if (responses.reports().values().stream().anyMatch(StatusCommand::usesObjectStore)) {
+      if (responses.reports().values().stream().anyMatch(ObjectStoreLoad::usesObjectStore)) {
         Map<NodeId, ReplicaReport> earlier = sampleTime.isZero() ? Map.of() : responses.reports();
         if (!sampleTime.isZero()) {
           Thread.sleep(sampleTime.toMillis());
@@ -141,7 +141,7 @@ public final class StatusCommand extends Subcommand {
     SortedMap<NodeId, ObjectStoreLoad> loads = new TreeMap<>();
     later.forEach((node, report) -> {
       ReplicaReport first = earlier.get(node);
-      if (usesObjectStore(report)) {
+      if (ObjectStoreLoad.usesObjectStore(report)) {
         ObjectStoreLoad.between(first == null ? null : first.counters(), report.counters())
             .ifPresent(load -> loads.put(node, load));
       }
@@ -404,9 +404,5 @@ public final class StatusCommand extends Subcommand {
           .put("match_slot", peer.matchSlot())
           .put("silent_ms", peer.silentNanos() / 1_000_000);
     }
-  }
-
-  private static boolean usesObjectStore(ReplicaReport report) {
-    return ObjectStoreLoad.hasStoreCounters(report.counters());
   }
 }

@@ -21,7 +21,7 @@ public final class ProgressBar implements BackupProgress {
   private static final int LINE_WIDTH = 79;
 
   private final PrintWriter err;
-  private final boolean terminal = Terminal.isInteractive();
+  private final boolean terminal = canRedraw();
   private final long first;
   private final LongFunction<String> formatter;
   private long total;
@@ -56,6 +56,14 @@ public final class ProgressBar implements BackupProgress {
         "#".repeat(full),
         "-".repeat(WIDTH - full),
         (int) (fraction * 100));
+  }
+
+  /**
+   * Returns true if standard error is a terminal. Java cannot detect this, so the launcher sets a
+   * system property.
+   */
+  public static boolean canRedraw() {
+    return Boolean.getBoolean("quorate.terminal");
   }
 
   /** Replaces the current line of a terminal. */

@@ -5,9 +5,9 @@ package io.quorate.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.CommandResult;
 import io.quorate.cli.GroupFixture;
-import io.quorate.cli.support.Json;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.SortedMap;
@@ -61,7 +61,7 @@ class SupportBundleCommandTest extends GroupFixture {
             "status.txt",
             "versions.txt");
     assertThat(texts.get("settings.conf")).contains("election-timeout = 1 s .. 2 s");
-    assertThat(Json.parse(texts.get("status.json")).get("replicas")).hasSize(3);
+    assertThat(new ObjectMapper().readTree(texts.get("status.json")).get("replicas")).hasSize(3);
     assertThat(texts.get("files-n1.txt")).contains("in use");
     assertThat(texts.get("versions.txt")).contains("quorate: ", "java: ");
   }

@@ -11,11 +11,11 @@ import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.cli.CapturedLog;
-import io.quorate.cli.support.Json;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.LoggingObserver;
 import io.quorate.node.ServeSettings;
@@ -116,7 +116,7 @@ class LogLevelReloaderTest {
   void jsonFormatHasStructuredFields() throws Exception {
     String line = line("json");
     assertThat(line).hasLineCount(1);
-    JsonNode json = Json.parse(line);
+    JsonNode json = new ObjectMapper().readTree(line);
     assertThat(json.get("timestamp").longValue()).isPositive();
     assertThat(json.get("level").textValue()).isEqualTo("INFO");
     assertThat(json.get("formattedMessage").textValue())

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.bench.Forwarding;
 import io.quorate.cli.GroupFixture;
-import io.quorate.cli.support.Json;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.StartException;
@@ -71,7 +71,7 @@ class MonitoringServerTest extends GroupFixture {
     Await.until("n1 has lost the leader", () -> !node.status().isServed());
     HttpResponse<String> ready = get(at, "/ready");
     assertThat(ready.statusCode()).isEqualTo(503);
-    JsonNode json = Json.parse(ready.body());
+    JsonNode json = new ObjectMapper().readTree(ready.body());
     assertThat(json.get("ok").booleanValue()).isFalse();
     assertThat(json.get("why").textValue()).startsWith("no leader known: ");
     assertThat(get(at, "/health").statusCode()).isEqualTo(200);
