@@ -63,7 +63,7 @@ final class ContenderRegistryTest {
     options.clients = connections;
     options.mode =
         new BenchmarkRunConfig(
-            Layout.LOCAL,
+            Layout.PROCESS,
             Durability.FSYNC,
             "linearizable",
             BenchmarkRunConfig.CallerMode.CALLBACK,
