@@ -16,7 +16,6 @@ import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.network.GrpcNetwork;
 import io.quorate.grpc.network.GrpcSettings;
 import io.quorate.grpc.network.ListenSettings;
-import io.quorate.grpc.peer.TextMessage;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.Network.Introduction;
@@ -27,6 +26,7 @@ import io.quorate.node.plugin.TransportPlugin;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
 import io.quorate.sim.contract.FutureReplySink;
+import io.quorate.sim.contract.TestMessage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,7 +55,7 @@ final class GrpcNetworkTest {
   }
 
   private Network.Place place(NodeId node) {
-    return new Network.Place(ORDERS, node, members, "5eed", new TextMessage.Codec());
+    return new Network.Place(ORDERS, node, members, "5eed", new TestMessage.Codec());
   }
 
   GrpcNetworkTest() throws IOException {
@@ -84,11 +84,11 @@ final class GrpcNetworkTest {
       first.transport().start((from, message) -> {});
       second
           .transport()
-          .start((from, message) -> received.complete(((TextMessage) message).text()));
+          .start((from, message) -> received.complete(((TestMessage) message).text()));
       Await.until(
           "a message arrives",
           () -> {
-            first.transport().send(N2, List.of(TextMessage.of("ping")));
+            first.transport().send(N2, List.of(TestMessage.of("ping")));
             return received.isDone();
           });
       assertThat(Await.value(received)).isEqualTo("ping");

@@ -10,7 +10,6 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.grpc.EchoRequestHandler;
-import io.quorate.grpc.peer.TextMessage;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.config.ConfigurationException;
@@ -19,6 +18,7 @@ import io.quorate.node.plugin.BackendPlugin;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.StoragePlugin;
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.contract.TestMessage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,7 +66,7 @@ final class StandaloneClientTest {
             N1,
             new TreeMap<>(Map.of(N1, address)),
             "5eed",
-            new TextMessage.Codec());
+            new TestMessage.Codec());
     try (Network.ReplicaEnd replica = network.open(place);
         QuorateClient client = QuorateClient.connect(group)) {
       replica.serve(new EchoRequestHandler().withGroupId(4));

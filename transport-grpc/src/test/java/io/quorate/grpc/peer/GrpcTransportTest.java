@@ -13,6 +13,7 @@ import io.quorate.core.group.Part;
 import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.contract.TestMessage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -32,15 +33,15 @@ final class GrpcTransportTest {
     TestReplica b = group.startReplica(B);
     a.awaitConnected(B);
 
-    a.send(B, TextMessage.of("too large", new byte[80 << 20]), TextMessage.of("fits"));
+    a.send(B, TestMessage.of("too large", new byte[80 << 20]), TestMessage.of("fits"));
     assertThat(b.next().text()).isEqualTo("fits");
     assertThat(dropped(a)).isEqualTo(1);
 
-    a.send(B, TextMessage.of("!broken"), TextMessage.of("sound"));
+    a.send(B, TestMessage.of("!broken"), TestMessage.of("sound"));
     assertThat(b.next().text()).isEqualTo("sound");
     assertThat(b.transport.stats().counters().get("peer_malformed")).isEqualTo(1);
 
-    b.send(A, TextMessage.of("pong"));
+    b.send(A, TestMessage.of("pong"));
     assertThat(a.next().text()).isEqualTo("pong");
     assertThat(a.transport.stats().connects.sum()).isEqualTo(1);
     assertThat(b.transport.stats().connects.sum()).isEqualTo(1);
@@ -50,9 +51,9 @@ final class GrpcTransportTest {
   void dropsMessagesWhileDisconnected() {
     group.bind(A, B);
     TestReplica a = group.startReplica(A);
-    a.send(B, TextMessage.of("lost"));
+    a.send(B, TestMessage.of("lost"));
     assertThat(dropped(a)).isEqualTo(1);
-    a.send(C, TextMessage.of("to nobody"));
+    a.send(C, TestMessage.of("to nobody"));
     assertThat(dropped(a)).isEqualTo(2);
   }
 
@@ -66,7 +67,7 @@ final class GrpcTransportTest {
     Await.until("the disconnect is detected", () -> !b.transport.isConnected(A));
     TestReplica second = group.startReplica(A);
     b.awaitConnected(A);
-    b.send(A, TextMessage.of("welcome back"));
+    b.send(A, TestMessage.of("welcome back"));
     assertThat(second.next().text()).isEqualTo("welcome back");
   }
 
@@ -81,7 +82,7 @@ final class GrpcTransportTest {
       TestReplica moved = group.createReplica(B);
       moved.start();
       a.awaitConnected(B);
-      a.send(B, TextMessage.of("found at start " + start));
+      a.send(B, TestMessage.of("found at start " + start));
       assertThat(moved.next().text()).isEqualTo("found at start " + start);
       moved.close();
       Await.until("the disconnect is detected", () -> !a.transport.isConnected(B));
@@ -125,7 +126,7 @@ final class GrpcTransportTest {
       b.transport.members(both);
     }
     b.awaitConnected(A);
-    b.send(A, TextMessage.of("back again"));
+    b.send(A, TestMessage.of("back again"));
     assertThat(a.next().text()).isEqualTo("back again");
   }
 
@@ -158,7 +159,7 @@ final class GrpcTransportTest {
     a.awaitConnected(B);
     b.awaitConnected(A);
     b.close();
-    a.send(B, TextMessage.of("too late"));
+    a.send(B, TestMessage.of("too late"));
     Await.until("the disconnect is detected", () -> !a.transport.isConnected(B));
     assertThat(b.received).isEmpty();
   }

@@ -20,6 +20,7 @@ import io.quorate.grpc.codec.FrameStream;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.proto.PeerHello;
 import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.TestMessage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -62,7 +63,7 @@ final class PeerHandshakerTest {
     TestReplica corrected = group.startReplica(B);
     a.awaitConnected(B);
     assertThat(a.transport.peerProblems()).isEmpty();
-    a.send(B, TextMessage.of("now"));
+    a.send(B, TestMessage.of("now"));
     assertThat(corrected.next().text()).isEqualTo("now");
   }
 
@@ -103,7 +104,7 @@ final class PeerHandshakerTest {
 
   @Test
   void messagesBeforeTheHandshakeEndTheConnection() throws IOException {
-    WireMessage early = new TextMessage.Codec().encode(TextMessage.of("hey"));
+    WireMessage early = new TestMessage.Codec().encode(TestMessage.of("hey"));
     TestReplica a = dialFake(() -> FrameCodec.encodeMessages(List.of(early)));
     Await.until(
         "the malformed frame is counted",
@@ -127,7 +128,7 @@ final class PeerHandshakerTest {
     Await.until(
         "the queue is full",
         () -> {
-          a.send(B, TextMessage.of("piece", piece));
+          a.send(B, TestMessage.of("piece", piece));
           assertThat(a.transport.queuedBytes(B)).isLessThanOrEqualTo(1 << 20);
           return a.transport.stats().counters().get("peer_dropped_queue_full") > 100;
         });

@@ -10,6 +10,7 @@ import io.quorate.grpc.TransportLimits;
 import io.quorate.grpc.codec.Frame;
 import io.quorate.grpc.codec.StreamType;
 import io.quorate.grpc.proto.PeerHello;
+import io.quorate.sim.contract.TestMessage;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -85,8 +86,8 @@ final class PeerStreamTest {
   }
 
   private void offer(String name, int bytes) {
-    TextMessage message = TextMessage.of(name, new byte[bytes]);
-    stream.offer(new TextMessage.Codec().encode(message), message.mayOvertake());
+    TestMessage message = TestMessage.of(name, new byte[bytes]);
+    stream.offer(new TestMessage.Codec().encode(message), message.mayOvertake());
   }
 
   /** Drains the queues, and returns the names of the messages in each frame. */

@@ -7,6 +7,7 @@ import static io.quorate.grpc.peer.TransportTestCluster.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.TestMessage;
 import io.quorate.sim.local.TcpRelay;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -32,12 +33,12 @@ final class PriorityMessageTest {
 
     a.send(
         B,
-        TextMessage.of("entry", new byte[16 << 20]),
-        TextMessage.of("second entry", new byte[16 << 20]));
+        TestMessage.of("entry", new byte[16 << 20]),
+        TestMessage.of("second entry", new byte[16 << 20]));
     long before = proxy.forwardedBytes();
     proxy.allow(1 << 20);
     Await.until("the entry is in flight", () -> proxy.forwardedBytes() - before > 900 << 10);
-    a.send(B, TextMessage.of("quick"));
+    a.send(B, TestMessage.of("quick"));
     proxy.allow(4 << 20);
     assertThat(b.next().text()).isEqualTo("quick");
 
@@ -53,7 +54,7 @@ final class PriorityMessageTest {
     TestReplica a = group.startReplica(A);
     b.awaitConnected(A);
     for (int i = 0; i < 8; i++) {
-      b.send(A, TextMessage.of("entry", new byte[4 << 20]), TextMessage.of("quick " + i));
+      b.send(A, TestMessage.of("entry", new byte[4 << 20]), TestMessage.of("quick " + i));
     }
     List<String> received = new ArrayList<>();
     for (int i = 0; i < 16; i++) {

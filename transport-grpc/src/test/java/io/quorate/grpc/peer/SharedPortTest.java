@@ -22,6 +22,7 @@ import io.quorate.grpc.server.GrpcServer;
 import io.quorate.grpc.server.ServerBindException;
 import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.TestMessage;
 import io.quorate.sim.local.TcpRelay;
 import java.io.IOException;
 import java.time.Duration;
@@ -95,10 +96,10 @@ final class SharedPortTest {
   @Test
   void routesMessagesByGroup() {
     startAll();
-    replica(0).send(B, TextMessage.of("to orders"));
-    replica(2).send(B, TextMessage.of("to stock"));
-    assertThat(replica(1).next()).isEqualTo(TextMessage.of("to orders"));
-    assertThat(replica(3).next()).isEqualTo(TextMessage.of("to stock"));
+    replica(0).send(B, TestMessage.of("to orders"));
+    replica(2).send(B, TestMessage.of("to stock"));
+    assertThat(replica(1).next()).isEqualTo(TestMessage.of("to orders"));
+    assertThat(replica(3).next()).isEqualTo(TestMessage.of("to stock"));
     assertThat(replica(1).received).isEmpty();
   }
 
@@ -124,8 +125,8 @@ final class SharedPortTest {
     startAll();
     replicas.get(0).close();
     Await.until("group orders detects the disconnect", () -> !replica(1).transport.isConnected(A));
-    replica(2).send(B, TextMessage.of("still here"));
-    assertThat(replica(3).next()).isEqualTo(TextMessage.of("still here"));
+    replica(2).send(B, TestMessage.of("still here"));
+    assertThat(replica(3).next()).isEqualTo(TestMessage.of("still here"));
     assertThat(replica(2).transport.stats().connects.sum()).isEqualTo(1);
   }
 

@@ -10,6 +10,7 @@ import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.mux.ChannelPool;
 import io.quorate.grpc.server.GrpcServer;
 import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.TestMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** A replica's transport, and the messages and events that it has received. */
 final class TestReplica implements Listener, AutoCloseable {
   final GrpcTransport transport;
-  final BlockingQueue<TextMessage> received = new LinkedBlockingQueue<>();
+  final BlockingQueue<TestMessage> received = new LinkedBlockingQueue<>();
   final List<NodeId> handshakes = new CopyOnWriteArrayList<>();
   final List<NodeId> lost = new CopyOnWriteArrayList<>();
   final List<String> events = new CopyOnWriteArrayList<>();
@@ -30,7 +31,7 @@ final class TestReplica implements Listener, AutoCloseable {
   volatile @Nullable Rejection rejection;
 
   TestReplica(PeerConfig config, GrpcServer server, ChannelPool channels) {
-    transport = new GrpcTransport(config, new TextMessage.Codec(), channels, new TransportStats());
+    transport = new GrpcTransport(config, new TestMessage.Codec(), channels, new TransportStats());
     server.servePeers(transport);
   }
 
@@ -41,7 +42,7 @@ final class TestReplica implements Listener, AutoCloseable {
   @Override
   public void onMessage(NodeId from, ProtocolMessage message) {
 
-    received.add((TextMessage) message);
+    received.add((TestMessage) message);
   }
 
   @Override
@@ -73,11 +74,11 @@ final class TestReplica implements Listener, AutoCloseable {
     events.add("resumed");
   }
 
-  void send(NodeId to, TextMessage... messages) {
+  void send(NodeId to, TestMessage... messages) {
     transport.send(to, List.of(messages));
   }
 
-  TextMessage next() {
+  TestMessage next() {
     Await.until("a message arrived", () -> !received.isEmpty());
     return received.remove();
   }

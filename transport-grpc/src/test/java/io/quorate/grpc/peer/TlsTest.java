@@ -18,6 +18,7 @@ import io.quorate.grpc.client.ConnectionFailedException;
 import io.quorate.grpc.client.GrpcGateway;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FutureReplySink;
+import io.quorate.sim.contract.TestMessage;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
@@ -50,9 +51,9 @@ final class TlsTest {
     TestReplica b = group.startReplica(B, c -> c.tls = nodeB);
 
     b.awaitConnected(A);
-    b.send(A, TextMessage.of("in private", new byte[100_000]));
+    b.send(A, TestMessage.of("in private", new byte[100_000]));
     assertThat(a.next().text()).isEqualTo("in private");
-    a.send(B, TextMessage.of("above the limit for unknown callers", new byte[300_000]));
+    a.send(B, TestMessage.of("above the limit for unknown callers", new byte[300_000]));
     assertThat(b.next().attachments().getFirst()).hasSize(300_000);
   }
 

@@ -40,7 +40,7 @@ public abstract class TransportContract {
 
   /** The transport of one replica and the messages that it has received. Thread-safe. */
   private static final class Endpoint implements Transport.Listener, AutoCloseable {
-    private static final int PROBE = -1;
+    private static final TestMessage PROBE = TestMessage.of("probe");
 
     private final TransportHarness network;
     private final Transport transport;
@@ -48,7 +48,6 @@ public abstract class TransportContract {
     private final List<TestMessage> received = new ArrayList<>();
     private final List<NodeId> senders = new ArrayList<>();
     private final List<NodeId> probeSenders = new ArrayList<>();
-    private long probes;
 
     private Endpoint(TransportHarness network, NodeId self) throws IOException {
       this.network = network;
@@ -60,7 +59,7 @@ public abstract class TransportContract {
     @Override
     public synchronized void onMessage(NodeId from, ProtocolMessage message) {
       TestMessage testMessage = (TestMessage) message;
-      if (testMessage.stream() == PROBE) {
+      if (testMessage.equals(PROBE)) {
         probeSenders.add(from);
       } else {
         received.add(testMessage);
@@ -99,7 +98,7 @@ public abstract class TransportContract {
     private void awaitConnection(Endpoint peer) {
       boolean reached =
           network.await(() -> {
-            transport.send(peer.self, List.of(TestMessage.of(PROBE, ++probes)));
+            transport.send(peer.self, List.of(PROBE));
             return peer.hasProbeFrom(self);
           });
       assertThat(reached).as("%s can send messages to %s", self, peer.self).isTrue();
@@ -141,13 +140,13 @@ public abstract class TransportContract {
   public void messagesArriveInBothDirections() throws IOException {
     a.awaitConnection(b);
     b.awaitConnection(a);
-    a.send(b, TestMessage.of(1, 7));
-    b.send(a, TestMessage.of(2, 8));
+    a.send(b, numbered(1, 7));
+    b.send(a, numbered(2, 8));
     a.awaitCount(1);
     b.awaitCount(1);
 
-    assertThat(b.received()).containsExactly(TestMessage.of(1, 7));
-    assertThat(a.received()).containsExactly(TestMessage.of(2, 8));
+    assertThat(b.received()).containsExactly(numbered(1, 7));
+    assertThat(a.received()).containsExactly(numbered(2, 8));
   }
 
   @Test
@@ -155,9 +154,9 @@ public abstract class TransportContract {
     try (Endpoint c = new Endpoint(network, C)) {
       a.awaitConnection(c);
       b.awaitConnection(c);
-      a.send(c, TestMessage.of(1, 1));
+      a.send(c, numbered(1, 1));
       c.awaitCount(1);
-      b.send(c, TestMessage.of(2, 1));
+      b.send(c, numbered(2, 1));
       c.awaitCount(2);
 
       assertThat(c.senders()).containsExactly(A, B);
@@ -174,7 +173,7 @@ public abstract class TransportContract {
     while (sent.size() < 2000) {
       TestMessage[] together = new TestMessage[1 + random.nextInt(20)];
       for (int i = 0; i < together.length; i++) {
-        together[i] = TestMessage.of(1, sent.size());
+        together[i] = numbered(1, sent.size());
         sent.add(together[i]);
       }
       a.send(b, together);
@@ -199,7 +198,7 @@ public abstract class TransportContract {
         attachments.add(bytes);
       }
       sent.add(attachments);
-      a.send(b, new TestMessage(1, sent.size(), attachments));
+      a.send(b, new TestMessage("attachments", attachments));
       b.awaitCount(sent.size());
     }
 
@@ -221,7 +220,7 @@ public abstract class TransportContract {
     byte[] large = new byte[100_000];
     b.close();
     for (int i = 0; i < 5000; i++) {
-      a.send(b, new TestMessage(1, i, List.of(large)));
+      a.send(b, TestMessage.of("large", large));
     }
     assertThat(b.count()).isZero();
   }
@@ -233,25 +232,24 @@ public abstract class TransportContract {
       try (Endpoint b = new Endpoint(network, B)) {
         a.awaitConnection(b);
         b.awaitConnection(a);
-        a.send(b, TestMessage.of(1, run));
-        b.awaitMessage(TestMessage.of(1, run));
-        b.send(a, TestMessage.of(2, run));
-        a.awaitMessage(TestMessage.of(2, run));
+        a.send(b, numbered(1, run));
+        b.awaitMessage(numbered(1, run));
+        b.send(a, numbered(2, run));
+        a.awaitMessage(numbered(2, run));
         a.clearProbes();
       }
       // This message is either lost or delivered after the peer restarts.
-      a.transport.send(B, List.of(TestMessage.of(3, run)));
+      a.transport.send(B, List.of(numbered(3, run)));
     }
-    assertThat(a.received())
-        .containsExactly(TestMessage.of(2, 1), TestMessage.of(2, 2), TestMessage.of(2, 3));
+    assertThat(a.received()).containsExactly(numbered(2, 1), numbered(2, 2), numbered(2, 3));
   }
 
   @Test
   public void unreachablePeerDoesNotAffectOthers() throws IOException {
     a.awaitConnection(b);
     for (int i = 0; i < 500; i++) {
-      a.transport.send(C, List.of(TestMessage.of(9, i)));
-      a.send(b, TestMessage.of(1, i));
+      a.transport.send(C, List.of(numbered(9, i)));
+      a.send(b, numbered(1, i));
       if (i % 50 == 49) {
         b.awaitCount(i + 1);
       }
@@ -266,12 +264,12 @@ public abstract class TransportContract {
       c.awaitConnection(b);
       b.awaitConnection(c);
       a.close();
-      a.send(b, TestMessage.of(1, 1));
+      a.send(b, numbered(1, 1));
       a.close();
-      c.send(b, TestMessage.of(2, 1));
+      c.send(b, numbered(2, 1));
       b.awaitCount(1);
 
-      assertThat(b.received()).containsExactly(TestMessage.of(2, 1));
+      assertThat(b.received()).containsExactly(numbered(2, 1));
     }
   }
 
@@ -285,7 +283,7 @@ public abstract class TransportContract {
       threads.add(
           CompletableFuture.runAsync(() -> {
             for (int i = 0; i < 200; i++) {
-              a.send(b, TestMessage.of(own, i));
+              a.send(b, numbered(own, i));
             }
           }));
     }
@@ -293,10 +291,17 @@ public abstract class TransportContract {
     b.awaitCount(800);
 
     for (int stream = 0; stream < 4; stream++) {
-      int own = stream;
-      List<TestMessage> inLane = b.received().stream().filter(p -> p.stream() == own).toList();
-      assertThat(inLane).hasSize(200);
-      assertThat(inLane).extracting(TestMessage::number).isSorted();
+      String prefix = stream + "/";
+      assertThat(b.received())
+          .map(TestMessage::text)
+          .filteredOn(text -> text.startsWith(prefix))
+          .hasSize(200)
+          .isSorted();
     }
+  }
+
+  /** Returns a message whose text sorts by its number within each stream. */
+  private static TestMessage numbered(int stream, int number) {
+    return TestMessage.of(stream + "/" + (10_000 + number));
   }
 }
