@@ -20,23 +20,13 @@ public final class CommitMarkerRestartTest {
   /** Committed entries cannot be truncated after a restart, even before they are applied again. */
   @Test
   public void doesNotTruncateCommittedEntriesAfterRestart() {
-    RaftFixture follower = RaftFixture.ofThree().log(1, 1, 1).start();
-    follower
-        .receive(N2, append(1, 3, 2, 1, 1, 1))
-        .advanceClock(50)
-        .receive(N2, append(1, 3, 2, 1, 1, 1));
-    follower.persist().crashAndStart();
+    RaftFixture follower = withCommitMarker(2).crashAndStart();
     assertThat(follower.status().commitSlot()).isZero();
     follower.clearOutputs().receive(N3, append(2, 1, 0, 1, 2));
     assertThat(follower.out().halts).hasSize(1);
     assertThat(follower.out().writes).allMatch(write -> write.truncateFrom() == 0);
 
-    RaftFixture other = RaftFixture.ofThree().log(1, 1, 1).start();
-    other
-        .receive(N2, append(1, 3, 2, 1, 1, 1))
-        .advanceClock(50)
-        .receive(N2, append(1, 3, 2, 1, 1, 1));
-    other.persist().crashAndStart();
+    RaftFixture other = withCommitMarker(2).crashAndStart();
     other.receive(N3, append(2, 2, 0, 1, 1, 2));
     assertThat(other.out().halts).as("slot 3 was not committed").isEmpty();
     assertThat(other.status().lastSlot()).isEqualTo(3);
@@ -48,13 +38,15 @@ public final class CommitMarkerRestartTest {
    */
   @Test
   public void missingCommittedEntriesTriggerRecovery() {
-    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).start();
-    replica
-        .receive(N2, append(1, 3, 3, 1, 1, 1))
-        .advanceClock(50)
-        .receive(N2, append(1, 3, 3, 1, 1, 1));
-    replica.persist().write(new DurableWrite(0, null, 3, null, List.of()));
+    RaftFixture replica = withCommitMarker(3).write(new DurableWrite(0, null, 3, null, List.of()));
     replica.crashAndStart();
     assertThat(replica.status().role()).isEqualTo(Role.RECOVERING);
+  }
+
+  /** Returns a follower with three entries that has persisted a commit slot. */
+  private static RaftFixture withCommitMarker(long commit) {
+    var heartbeat = append(1, 3, commit, 1, 1, 1);
+    RaftFixture follower = RaftFixture.ofThree().log(1, 1, 1).start();
+    return follower.receive(N2, heartbeat).advanceClock(50).receive(N2, heartbeat).persist();
   }
 }

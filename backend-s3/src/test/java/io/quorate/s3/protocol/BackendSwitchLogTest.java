@@ -195,7 +195,7 @@ final class BackendSwitchLogTest {
             A,
             B);
     TestReplica a = group.startLeader();
-    a.step(new Event.Submitted(new S3TestHarness.Batch(16, true)));
+    a.step(new Event.Submitted(new S3TestHarness.Batch(16, 1, true)));
     group.bucket.execute(a.takeRequest(ObjectRequest.Create.class, "/log/").request());
     TestReplica b = group.start(B);
     b.runUntilIdle();

@@ -2,12 +2,8 @@
 
 package io.quorate.s3.protocol;
 
-import io.quorate.core.log.ChainHash;
-import io.quorate.core.log.Entry;
-import io.quorate.core.log.EntryKind;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.ObjectRequest;
-import io.quorate.core.protocol.Proposal;
 import io.quorate.s3.S3Config;
 import io.quorate.s3.protocol.S3TestHarness.TestReplica;
 import io.quorate.sim.contract.RecordingProtocolOutput;
@@ -29,21 +25,6 @@ final class ClosedLoopSimulation {
    * 2% and be skewed by the initial burst of PUTs.
    */
   private static final Duration LENGTH = Duration.ofMinutes(20);
-
-  /** A batch of {@code count} commands. */
-  private record CommandBatch(int count) implements Proposal {
-    @Override
-    public int sizeBytes() {
-      return 16;
-    }
-
-    @Override
-    public Entry seal(long slot, long epoch, long firstIndex, long timeNanos, ChainHash parent) {
-      byte[] frame = new byte[Entry.HEADER_BYTES + 16];
-      return Entry.seal(
-          frame, EntryKind.COMMANDS, slot, epoch, firstIndex, count, timeNanos, parent);
-    }
-  }
 
   private record ScheduledTask(long atNanos, long order, Runnable task) {}
 
@@ -128,7 +109,7 @@ final class ClosedLoopSimulation {
     leader.core.gathered(waiting);
     while (waiting > 0 && !leader.core.saturated(false, harness.now())) {
       inFlight.add(waiting);
-      leader.step(new Event.Submitted(new CommandBatch(waiting)));
+      leader.step(new Event.Submitted(new S3TestHarness.Batch(16, waiting, false)));
       waiting = 0;
     }
     if (leader.core.deadlineNanos() <= nowNanos()) {

@@ -58,14 +58,9 @@ final class S3TestHarness {
               new S3Config.Append(4, 1 << 20, 1 << 20, 10_000, Duration.ZERO, Duration.ZERO, 0, 1));
 
   /** A batch with opaque content. */
-  record Batch(int sizeBytes, boolean switchesBackend) implements Proposal {
+  record Batch(int sizeBytes, int count, boolean switchesBackend) implements Proposal {
     Batch(int sizeBytes) {
-      this(sizeBytes, false);
-    }
-
-    @Override
-    public int count() {
-      return 1;
+      this(sizeBytes, 1, false);
     }
 
     @Override
@@ -76,7 +71,7 @@ final class S3TestHarness {
           slot,
           epoch,
           firstIndex,
-          1,
+          count,
           timeNanos,
           parent);
     }

@@ -5,6 +5,7 @@ package io.quorate.vsr.protocol;
 import static io.quorate.vsr.protocol.VsrFixture.N1;
 import static io.quorate.vsr.protocol.VsrFixture.N2;
 import static io.quorate.vsr.protocol.VsrFixture.N3;
+import static io.quorate.vsr.protocol.VsrFixture.commit;
 import static io.quorate.vsr.protocol.VsrFixture.entries;
 import static io.quorate.vsr.protocol.VsrFixture.summary;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,7 +16,6 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.vsr.message.RecoveryCount;
-import io.quorate.vsr.message.VsrMessage.Commit;
 import io.quorate.vsr.message.VsrMessage.CommitOk;
 import io.quorate.vsr.message.VsrMessage.DoViewChange;
 import io.quorate.vsr.message.VsrMessage.GetMembers;
@@ -33,9 +33,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests both sides of the recovery protocol after a disk loss (VRR §4.3). */
 public final class DiskLossRecoveryTest {
-  private static Commit commit(long view, long op, long commit) {
-    return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
-  }
 
   private static VsrFixture replicaAfterDiskLoss() {
     return new VsrFixture().lostDisk().start().persist();

@@ -5,6 +5,8 @@ package io.quorate.vsr.protocol;
 import static io.quorate.vsr.protocol.VsrFixture.N1;
 import static io.quorate.vsr.protocol.VsrFixture.N2;
 import static io.quorate.vsr.protocol.VsrFixture.N3;
+import static io.quorate.vsr.protocol.VsrFixture.backup;
+import static io.quorate.vsr.protocol.VsrFixture.commit;
 import static io.quorate.vsr.protocol.VsrFixture.entries;
 import static io.quorate.vsr.protocol.VsrFixture.summary;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -33,15 +35,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests normal operation (VRR §4.1), from Prepare to commit. */
 final class NormalOperationTest {
-  private static Commit commit(long view, long op, long commit) {
-    return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
-  }
-
-  /** Returns a backup in view 1, whose primary is n2. */
-  private static VsrFixture backup(long... viewsOfOrigin) {
-    VsrFixture n1 = new VsrFixture().stored(1, 1, viewsOfOrigin).start();
-    return n1.receive(N2, commit(1, viewsOfOrigin.length, 0)).persist().clearOutputs();
-  }
 
   private static Prepare prepare(long commit, long op) {
     long[] views = new long[(int) op];

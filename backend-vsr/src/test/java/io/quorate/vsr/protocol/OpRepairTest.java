@@ -4,6 +4,7 @@ package io.quorate.vsr.protocol;
 
 import static io.quorate.vsr.protocol.VsrFixture.N2;
 import static io.quorate.vsr.protocol.VsrFixture.N3;
+import static io.quorate.vsr.protocol.VsrFixture.commit;
 import static io.quorate.vsr.protocol.VsrFixture.entries;
 import static io.quorate.vsr.protocol.VsrFixture.summary;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,7 +17,6 @@ import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Event;
 import io.quorate.sim.contract.LearnerLogFixture;
 import io.quorate.vsr.message.LogSummary;
-import io.quorate.vsr.message.VsrMessage.Commit;
 import io.quorate.vsr.message.VsrMessage.CommitOk;
 import io.quorate.vsr.message.VsrMessage.DoViewChange;
 import io.quorate.vsr.message.VsrMessage.GetState;
@@ -31,9 +31,6 @@ import org.junit.jupiter.api.Test;
  * the replica may already have acknowledged them.
  */
 public final class OpRepairTest {
-  private static Commit commit(long op, long commit) {
-    return new Commit(1, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
-  }
 
   private static DoViewChange doViewChange(long normal, long... viewsOfOrigin) {
     return new DoViewChange(
@@ -96,11 +93,11 @@ public final class OpRepairTest {
 
   @Test // A corrupt op is not acknowledged unless it is known to be committed.
   void doesNotAcknowledgeCorruptOp() {
-    VsrFixture n1 = replicaWithCorruptOp().receive(N2, commit(3, 0));
+    VsrFixture n1 = replicaWithCorruptOp().receive(N2, commit(1, 3, 0));
     assertThat(n1.lastSentTo(N2, CommitOk.class).op()).isEqualTo(1);
-    n1.receive(N3, newStateWithSecondOp()).persist().receive(N2, commit(3, 0));
+    n1.receive(N3, newStateWithSecondOp()).persist().receive(N2, commit(1, 3, 0));
     assertThat(n1.lastSentTo(N2, CommitOk.class).op()).isEqualTo(3);
-    VsrFixture committed = replicaWithCorruptOp().receive(N2, commit(3, 2));
+    VsrFixture committed = replicaWithCorruptOp().receive(N2, commit(1, 3, 2));
     assertThat(committed.lastSentTo(N2, CommitOk.class).op()).isEqualTo(3);
   }
 
@@ -172,7 +169,7 @@ public final class OpRepairTest {
   @Test
   void compactsCorruptOpCoveredBySnapshot() {
     VsrFixture n1 =
-        replicaWithCorruptOp().receive(N2, commit(3, 3)).persist().step(new Event.Applied(3));
+        replicaWithCorruptOp().receive(N2, commit(1, 3, 3)).persist().step(new Event.Applied(3));
     n1.step(new Event.SnapshotSaved(VsrFixture.snapshotOf(8, 1, 1))).run(100).persist();
     assertThat(faultySlots(n1)).isEqualTo("none");
     assertThat(n1.status().firstSlot()).isEqualTo(3);
@@ -195,7 +192,7 @@ public final class OpRepairTest {
     SnapshotRef snapshot = LearnerLogFixture.snapshot();
     VsrFixture n1 = new VsrFixture().stored(1, 1, LearnerLogFixture.entries());
     n1.corruptSlots(2);
-    n1.start().receive(N2, commit(3, 3));
+    n1.start().receive(N2, commit(1, 3, 3));
     assertThat(n1.status().commitSlot()).isEqualTo(3);
     assertThat(n1.out().members).doesNotContain(LearnerLogFixture.MEMBERS);
     n1.receive(N2, new StateChunk(1, snapshot, 0, new byte[4]));

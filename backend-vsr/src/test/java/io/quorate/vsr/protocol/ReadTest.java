@@ -4,6 +4,7 @@ package io.quorate.vsr.protocol;
 
 import static io.quorate.vsr.protocol.VsrFixture.N2;
 import static io.quorate.vsr.protocol.VsrFixture.N3;
+import static io.quorate.vsr.protocol.VsrFixture.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.ReadConsistency;
@@ -30,12 +31,6 @@ public final class ReadTest {
     return new Commit(1, 1, 1, 0, round, quorumAgeNanos, echoedRound, 0);
   }
 
-  /** Returns a backup in view 1 that has received a heartbeat from its primary, n2. */
-  private static VsrFixture backup() {
-    VsrFixture n1 = new VsrFixture().stored(1, 1, 1).start();
-    return n1.receive(N2, commit(1, Long.MAX_VALUE, 0)).persist().clearOutputs();
-  }
-
   // A new primary may not know which ops its predecessor committed, so it delays reads until it has
   // committed all ops of earlier views.
   @Test
@@ -53,7 +48,7 @@ public final class ReadTest {
 
   @Test // A backup sends one ReadIndex request at a time, and ignores replies to earlier requests.
   void backupRequestsReadIndex() {
-    VsrFixture n1 = backup();
+    VsrFixture n1 = backup(1);
     long first = n1.read();
     long second = n1.read();
     ReadIndex request = n1.lastSentTo(N2, ReadIndex.class);
@@ -137,7 +132,7 @@ public final class ReadTest {
   // age.
   @Test
   void backupMeasuresStalenessFromEchoedRound() {
-    VsrFixture n1 = backup().receive(N2, commit(2, 0, 1)).advanceClock(30);
+    VsrFixture n1 = backup(1).receive(N2, commit(2, 0, 1)).advanceClock(30);
     n1.receive(N2, commit(3, Duration.ofMillis(10).toNanos(), 2)).advanceClock(5);
     long fresh = n1.read(ReadConsistency.bounded(Duration.ofMillis(45)));
     long stale = n1.read(ReadConsistency.bounded(Duration.ofMillis(44)));

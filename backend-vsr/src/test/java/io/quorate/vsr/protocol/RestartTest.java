@@ -4,6 +4,7 @@ package io.quorate.vsr.protocol;
 
 import static io.quorate.vsr.protocol.VsrFixture.N2;
 import static io.quorate.vsr.protocol.VsrFixture.N3;
+import static io.quorate.vsr.protocol.VsrFixture.commit;
 import static io.quorate.vsr.protocol.VsrFixture.entries;
 import static io.quorate.vsr.protocol.VsrFixture.snapshotOf;
 import static io.quorate.vsr.protocol.VsrFixture.summary;
@@ -15,7 +16,6 @@ import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.vsr.message.LogSummary;
-import io.quorate.vsr.message.VsrMessage.Commit;
 import io.quorate.vsr.message.VsrMessage.CommitOk;
 import io.quorate.vsr.message.VsrMessage.DoViewChange;
 import io.quorate.vsr.message.VsrMessage.GetState;
@@ -31,9 +31,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests restarts from disk, which replace the diskless recovery of VRR §4.3. */
 public final class RestartTest {
-  private static Commit commit(long view, long op, long commit) {
-    return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
-  }
 
   /**
    * Returns a replica that may have lost ops and has received one heartbeat from its primary, n2.

@@ -4,6 +4,8 @@ package io.quorate.vsr.protocol;
 
 import static io.quorate.vsr.protocol.VsrFixture.N2;
 import static io.quorate.vsr.protocol.VsrFixture.N3;
+import static io.quorate.vsr.protocol.VsrFixture.backup;
+import static io.quorate.vsr.protocol.VsrFixture.commit;
 import static io.quorate.vsr.protocol.VsrFixture.entries;
 import static io.quorate.vsr.protocol.VsrFixture.summary;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,7 +14,6 @@ import io.quorate.api.Role;
 import io.quorate.core.protocol.Event;
 import io.quorate.vsr.VsrConfig;
 import io.quorate.vsr.message.LogSummary;
-import io.quorate.vsr.message.VsrMessage.Commit;
 import io.quorate.vsr.message.VsrMessage.CommitOk;
 import io.quorate.vsr.message.VsrMessage.DoViewChange;
 import io.quorate.vsr.message.VsrMessage.GetState;
@@ -26,19 +27,10 @@ import org.junit.jupiter.api.Test;
 
 /** Tests vote counting, log collection and failed view changes (VRR §4.2). */
 final class ViewChangeQuorumTest {
-  private static Commit commit(long view, long op, long commit) {
-    return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
-  }
 
   private static DoViewChange doViewChange(
       long lastNormalView, long commit, LogSummary log, long bodies) {
     return new DoViewChange(3, lastNormalView, commit, log, bodies, List.of(), List.of());
-  }
-
-  /** Returns a backup in view 1, whose primary is n2. */
-  private static VsrFixture backup(long... viewsOfOrigin) {
-    VsrFixture n1 = new VsrFixture().stored(1, 1, viewsOfOrigin).start();
-    return n1.receive(N2, commit(1, viewsOfOrigin.length, 0)).persist().clearOutputs();
   }
 
   /** Returns a replica that has entered view 2 but has not received its log. */

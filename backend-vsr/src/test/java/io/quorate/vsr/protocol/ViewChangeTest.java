@@ -5,13 +5,13 @@ package io.quorate.vsr.protocol;
 import static io.quorate.vsr.protocol.VsrFixture.N1;
 import static io.quorate.vsr.protocol.VsrFixture.N2;
 import static io.quorate.vsr.protocol.VsrFixture.N3;
+import static io.quorate.vsr.protocol.VsrFixture.commit;
 import static io.quorate.vsr.protocol.VsrFixture.entries;
 import static io.quorate.vsr.protocol.VsrFixture.summary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.Role;
 import io.quorate.vsr.message.LogSummary;
-import io.quorate.vsr.message.VsrMessage.Commit;
 import io.quorate.vsr.message.VsrMessage.DoViewChange;
 import io.quorate.vsr.message.VsrMessage.GetState;
 import io.quorate.vsr.message.VsrMessage.NewState;
@@ -25,9 +25,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests view changes (VRR §4.2) and restarts. */
 public final class ViewChangeTest {
-  private static Commit commit(long view, long op, long commit) {
-    return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
-  }
 
   private static DoViewChange doViewChange(
       long view, long lastNormalView, long commit, LogSummary log) {

@@ -205,4 +205,15 @@ final class VsrFixture extends ProtocolCoreFixture<VsrFixture> {
         entries.isEmpty() ? LogBase.EMPTY.hash() : entries.get(entries.size() - 1).hash();
     return new LogSummary(0, 0, runs, viewsOfOrigin.length, last);
   }
+
+  /** Returns a backup in view 1, whose primary is n2. */
+  static VsrFixture backup(long... viewsOfOrigin) {
+    VsrFixture n1 = new VsrFixture().stored(1, 1, viewsOfOrigin).start();
+    return n1.receive(N2, commit(1, viewsOfOrigin.length, 0)).persist().clearOutputs();
+  }
+
+  /** Returns the first heartbeat of a primary. */
+  static VsrMessage.Commit commit(long view, long op, long commit) {
+    return new VsrMessage.Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
+  }
 }

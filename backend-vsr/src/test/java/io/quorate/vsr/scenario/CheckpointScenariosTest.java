@@ -16,12 +16,9 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.Slab;
 import io.quorate.core.runtime.RuntimeLimits;
-import io.quorate.sim.cluster.ClusterOptions;
-import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.contract.SmallLimits;
 import io.quorate.sim.scenario.Scenario;
-import io.quorate.sim.trace.TraceLog;
 import io.quorate.sim.workload.KvClient.Pending;
 import io.quorate.sim.world.World;
 import io.quorate.vsr.VsrConfig;
@@ -130,15 +127,13 @@ public final class CheckpointScenariosTest {
   }
 
   private static World run(NodeId divergentNode) {
-    World world = new World(1, 20_000_000, new TraceLog(false));
-    SimCluster cluster =
-        new SimCluster(
-            world,
-            ClusterOptions.calm(3).withLimits(FREQUENT_CHECKPOINTS),
-            VsrWorlds.with(VsrConfig.defaults()),
-            node -> new FaultyCounter(node.equals(divergentNode) ? 20 : 0));
-    cluster.start();
-    try (ReplicatedLog client = cluster.client("c1", ClientOptions.DEFAULT)) {
+    Scenario s =
+        Scenario.of(VsrWorlds.with(VsrConfig.defaults()))
+            .limits(FREQUENT_CHECKPOINTS)
+            .stateMachines(node -> new FaultyCounter(node.equals(divergentNode) ? 20 : 0))
+            .startCold();
+    World world = s.world();
+    try (ReplicatedLog client = s.cluster().client("c1", ClientOptions.DEFAULT)) {
       for (int i = 0; i < 100 && world.failure() == null; i++) {
         CompletableFuture<?> done = client.submitIdempotent(new byte[] {1});
         world.runUntil(

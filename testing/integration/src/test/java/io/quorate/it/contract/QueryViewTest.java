@@ -11,14 +11,12 @@ import io.quorate.api.error.ReadRefused;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.QueryContext;
 import io.quorate.api.statemachine.QueryView;
-import io.quorate.api.statemachine.SnapshotSource;
-import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.EchoStateMachine;
 import io.quorate.sim.local.LocalCluster;
 import java.io.IOError;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +43,7 @@ final class QueryViewTest {
   private QuorateNode node;
 
   /** Holds the last command. The query {@code slow} gets a view. */
-  private final class Register implements StateMachine {
+  private final class Register extends EchoStateMachine {
     private byte[] value = {};
 
     @Override
@@ -64,14 +62,6 @@ final class QueryViewTest {
     public @Nullable QueryView queryView(byte[] query) {
       return new String(query, UTF_8).equals("slow") ? new View(value) : null;
     }
-
-    @Override
-    public SnapshotSource capture() {
-      return _ -> {};
-    }
-
-    @Override
-    public void restore(InputStream in, int version) {}
   }
 
   private final class View implements QueryView {

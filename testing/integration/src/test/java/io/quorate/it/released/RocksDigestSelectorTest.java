@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.statemachine.ApplyContext;
-import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.ControlCommand;
@@ -21,7 +20,7 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.Slab;
 import io.quorate.core.session.SessionLimits;
-import java.io.InputStream;
+import io.quorate.sim.contract.EchoStateMachine;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -106,7 +105,7 @@ final class RocksDigestSelectorTest {
         null);
   }
 
-  private final class Machine implements StateMachine {
+  private final class Machine extends EchoStateMachine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       try {
@@ -126,13 +125,5 @@ final class RocksDigestSelectorTest {
       usedHistory.add(RocksDigestSelector.usesHistory());
       return EMPTY;
     }
-
-    @Override
-    public SnapshotSource capture() {
-      return out -> {};
-    }
-
-    @Override
-    public void restore(InputStream in, int version) {}
   }
 }

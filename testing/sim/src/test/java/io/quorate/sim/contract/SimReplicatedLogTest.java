@@ -8,13 +8,12 @@ import io.quorate.api.ReplicatedLog;
 import io.quorate.api.watch.Event;
 import io.quorate.api.watch.Watch;
 import io.quorate.core.client.ClientOptions;
-import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.fake.FixedLeaderBackend;
 import io.quorate.sim.fake.FixedLeaderBackend.InjectedBug;
-import io.quorate.sim.trace.TraceLog;
+import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.world.World;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,23 +35,13 @@ final class SimReplicatedLogTest extends ReplicatedLogContract {
 
   @Override
   public ReplicatedLogHarness group() {
-    World world = new World(1, 20_000_000, new TraceLog(false));
-    SimCluster cluster =
-        new SimCluster(
-            world,
-            ClusterOptions.calm(3),
-            SimBackend.of("toy", random -> new FixedLeaderBackend(InjectedBug.NONE)),
-            node -> new ContractTestStateMachine());
-    cluster.start();
-    return new SimLogGroup(world, cluster);
+    SimBackend toy = SimBackend.of("toy", random -> new FixedLeaderBackend(InjectedBug.NONE));
+    Scenario s = Scenario.of(toy).stateMachines(_ -> new ContractTestStateMachine()).startCold();
+    return new SimLogGroup(s.world(), s.cluster(), new ArrayList<>());
   }
 
   private record SimLogGroup(World world, SimCluster cluster, List<ReplicatedLog> clients)
       implements ReplicatedLogHarness {
-
-    private SimLogGroup(World world, SimCluster cluster) {
-      this(world, cluster, new ArrayList<>());
-    }
 
     @Override
     public ReplicatedLog client() {
