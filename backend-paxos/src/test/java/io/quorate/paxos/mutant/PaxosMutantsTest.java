@@ -49,6 +49,27 @@ final class PaxosMutantsTest implements MutantSuite {
 
   private static List<MutantCase> ownMutants() {
     return List.of(
+        named("skip compacted entries before their snapshot is installed")
+            .replace(
+                "CommittedEntryProcessor",
+                "snapshotDueNanos = now.monotonicNanos() + SNAPSHOT_TIMEOUT_NANOS;",
+                "endRange();")
+            .failsTest(
+                PaxosScenariosTest.class,
+                "aSnapshotReplacesEntriesThatASlowReplicaHasNotReadYet",
+                "does not follow slot"),
+        named("let a renewed report of a full disk expire")
+            .replace("FullDiskTracker", "fetchingSinceNanos.remove(member);", "")
+            .failsTest(
+                PaxosScenariosTest.class,
+                "renewedReportKeepsEntriesAway",
+                "the end of the log on the full disk"),
+        named("complete a Paxos recovery before it is durable")
+            .replace("AcceptorRecovery", "|| !log.hardStateDurable()", "")
+            .failsTest(
+                PaxosScenariosTest.class,
+                "aCompletedRecoverySurvivesAPowerFailure",
+                "the recovery is durable"),
         named("keep the backoff after an election")
             .replace("ElectionTimer", "onElected() {\n    timedOutAttempts = 0;", "onElected() {")
             .failsTest(

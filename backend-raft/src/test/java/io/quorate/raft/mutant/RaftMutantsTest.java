@@ -61,6 +61,15 @@ final class RaftMutantsTest implements MutantSuite {
 
   private static List<MutantCase> ownMutants() {
     return List.of(
+        named("complete a Raft recovery before it is durable")
+            .replace(
+                "DataLossRecovery",
+                "log.setDataLossState(Memory.WHOLE);",
+                "log.setDataLossState(Memory.WHOLE); state.logIntact(true);")
+            .failsTest(
+                RaftScenariosTest.class,
+                "aCompletedRecoverySurvivesAPowerFailure",
+                "the recovery is durable"),
         named("order survivors by the length of their logs")
             .replace("ForcedRecovery", "backend.logEpoch(endingAt(recovered, head))", "0")
             .failsTest(
@@ -93,11 +102,6 @@ final class RaftMutantsTest implements MutantSuite {
                 RepairTest.class,
                 "snapshotRestoresCorruptConfiguration",
                 "members after the snapshot"),
-        MembershipMutants.removedReplicaKeepsRunning()
-            .failsTest(
-                RaftScenariosTest.class,
-                "removedReplicaCausesNoElection",
-                "the removed replica stops"),
         // Violates dissertation §4.3.
         named(
                 "do not ask the old voters (rule: Require both majorities during joint"
@@ -176,9 +180,6 @@ final class RaftMutantsTest implements MutantSuite {
                     + " is active)")
             .replace("election.LeaderElection", "return !request.transfer()", "return false")
             .failsTest(MemberChangeTest.class, "removedReplicaCannotRaiseTerm", ""),
-        OutboxMutants.effectsRunBeforeCatchUp()
-            .failsTest(
-                RaftScenariosTest.class, "aLeaderThatCannotProveItAttemptsNothing", "expected: 1L"),
         OutboxMutants.timersByWallClock()
             .failsTest(
                 RaftScenariosTest.class,
@@ -193,12 +194,6 @@ final class RaftMutantsTest implements MutantSuite {
             .failsSeeds(MutantSimulations.RANDOM_FAULTS, 2, 15, ""),
         OutboxMutants.timersNotSaved().failsSeeds(MutantSimulations.RANDOM_FAULTS, 3, 15, ""),
         OutboxMutants.effectsNotSaved().failsSeeds(MutantSimulations.RANDOM_FAULTS, 2, 15, ""),
-        RuntimeMutants.clockBeforeQueues()
-            .failsTest(
-                RaftScenariosTest.class, "leaderPausedMidTurnServesNoStaleLeaseRead", "stale read"),
-        RuntimeMutants.wallClockTrusted()
-            .failsTest(
-                RaftScenariosTest.class, "forwardClockStepExpiresNoLiveSession", "did not succeed"),
         // A paused leader cannot receive keep-alives.
         named("count a leader pause as client inactivity")
             .replace("SessionExpirer", "nowNanos) - unavailableNanos", "nowNanos)")
@@ -383,8 +378,6 @@ final class RaftMutantsTest implements MutantSuite {
                 "sessions = restored;",
                 "sessions = new SessionTable(restored.limits());")
             .failsSeeds(MutantSimulations.RANDOM_FAULTS, 3, 15, ""),
-        RuntimeMutants.fullLeaderStays()
-            .failsTest(RaftScenariosTest.class, "aFullLeaderHandsOver", "a new leader replaces"),
         RuntimeMutants.releaseBeforeSync()
             .failsTest(
                 RaftScenariosTest.class,
@@ -414,8 +407,6 @@ final class RaftMutantsTest implements MutantSuite {
         named("keep a lease across transfer (rule: Drop the lease on a leadership transfer)")
             .replace("LeaderCoordinator", "rounds.disableLease();", "")
             .failsSeeds(MutantSimulations::leadershipTransfers, 20, 60, "stale read"),
-        RuntimeMutants.handshakeUnchecked()
-            .failsTest(RaftScenariosTest.class, "excludesMemberWithOutdatedDisk", ""),
         // Detecting this takes two corrupt copies and a replica that never had the entry.
         named("nack a corrupt slot (rule: Never report a damaged entry as absent)")
             .replace(

@@ -10,7 +10,6 @@ import io.quorate.s3.protocol.AppendTest;
 import io.quorate.s3.protocol.CompactionTest;
 import io.quorate.s3.protocol.LostObjectTest;
 import io.quorate.s3.protocol.TakeoverTest;
-import io.quorate.s3.scenario.DegradedStorageScenariosTest;
 import io.quorate.s3.scenario.ReaderInterleavingsTest;
 import io.quorate.s3.scenario.ResumedEpochScenariosTest;
 import io.quorate.s3.scenario.S3MembersTest;
@@ -46,6 +45,12 @@ final class S3MutantsTest implements MutantSuite {
   @Override
   public List<MutantCase> mutants() {
     return List.of(
+        named("retry the read of an S3 entry that has been pushed")
+            .replace("LogFetcher", "if (slot <= log.committed().slot()) {", "if (false) {")
+            .failsTest(
+                S3ScenariosTest.class,
+                "followerWithoutAStoreDoesNotRetryReadsOfPushedEntries",
+                "requests after the pushes"),
         named("wait for silent members before a takeover")
             .replace("MembershipView", "&& !silence.isSilent(other)", "")
             .failsTest(
@@ -200,13 +205,13 @@ final class S3MutantsTest implements MutantSuite {
         named("download a snapshot again and again to a full disk")
             .replace("SnapshotDownloader", "pauseNanos < PAUSE_MIN_NANOS", "true")
             .failsTest(
-                DegradedStorageScenariosTest.class,
+                S3ScenariosTest.class,
                 "followerWithAFullDiskRarelyDownloadsTheSnapshot",
                 "downloads in 100 s"),
         named("count a probe as a write to the log")
             .replace("StoreRequestTracker", "done.request.key().startsWith(probePrefix)", "false")
             .failsTest(
-                DegradedStorageScenariosTest.class,
+                StoreOutageScenariosTest.class,
                 "probesDoNotHideFailingLogWrites",
                 "a leader that cannot append"),
         named("accept fenced commands in a resumed epoch")
@@ -240,11 +245,7 @@ final class S3MutantsTest implements MutantSuite {
         OutboxMutants.timersNotSaved().failsSeeds(RANDOM_SIMULATION, 2, 20, ""),
         OutboxMutants.effectsNotSaved().failsSeeds(RANDOM_SIMULATION, 3, 20, ""),
         // New inputs then get a stale timestamp.
-        named("read the clock before polling the queues")
-            .replace(
-                "ReplicaLoop",
-                "public long turn(Now read) {",
-                "public long turn(Now read) { gather();")
+        RuntimeMutants.clockBeforeQueues()
             .failsTest(
                 S3ScenariosTest.class, "leaderPausedMidTurnServesNoStaleLeaseRead", "stale read"),
         RuntimeMutants.wallClockTrusted()
@@ -499,10 +500,9 @@ final class S3MutantsTest implements MutantSuite {
                 "LeaderReadHandler",
                 "case ReadConsistency.Linearizable linearizable -> false;",
                 "case ReadConsistency.Linearizable linearizable -> true;")
-            .failsTest(
-                ReaderInterleavingsTest.class, "partitionedLeaderServesNoStaleRead", "stale read"),
+            .failsTest(S3ScenariosTest.class, "partitionedLeaderServesNoStaleRead", "stale read"),
         NO_LEASE_WAIT.failsTest(
-            ReaderInterleavingsTest.class,
+            S3ScenariosTest.class,
             "partitionedLeaderServesNoStaleLeaseRead",
             "Wait for the previous lease to expire before writing"),
         named(

@@ -9,15 +9,12 @@ import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.s3.S3Config;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.objectstore.Hold;
-import io.quorate.sim.objectstore.StoreOptions;
 import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests races between reads, snapshots and deletes, as well as clock jumps and bucket rollbacks.
- */
+/** Tests races between reads, snapshots and deletes, as well as bucket rollbacks. */
 public final class ReaderInterleavingsTest extends S3ScenarioTestBase {
 
   /**
@@ -116,41 +113,6 @@ public final class ReaderInterleavingsTest extends S3ScenarioTestBase {
     publication.release();
     assertThat(snapshotSlot()).isZero();
     s.until(() -> !old.isLeader(), TIMEOUT, "the old leader steps down");
-    s.check();
-  }
-
-  /**
-   * A leader that is partitioned from its peers, but not from its clients, must not serve stale
-   * reads.
-   */
-  @Test
-  public void partitionedLeaderServesNoStaleRead() {
-    readFromPartitionedLeader(start(3), ReadConsistency.LINEARIZABLE, 300);
-  }
-
-  /**
-   * A partitioned leader's lease reads are not stale, because the new leader waits for the lease to
-   * expire.
-   */
-  @Test
-  public void partitionedLeaderServesNoStaleLeaseRead() {
-    SimNode old = start(3, configWithLease(Duration.ofSeconds(1)));
-    s.await(s.client(1).put(1, 11));
-    readFromPartitionedLeader(old, ReadConsistency.LEASE, 500);
-  }
-
-  private void readFromPartitionedLeader(SimNode old, ReadConsistency consistency, int reads) {
-    s.isolate(old);
-    pinClient("c1", old);
-    s.happens("cut-client c2 " + old.id());
-    final Pending write = s.client(2).put(1, 12);
-    for (int i = 0; i < reads; i++) {
-      s.client(1).get(1, consistency);
-      s.run(Duration.ofMillis(10));
-    }
-    assertThat(write.succeeded()).as("the new leader has acknowledged a write").isTrue();
-    s.heal();
-    assertThat(read(1, 1, consistency)).isEqualTo(12);
     s.check();
   }
 
@@ -265,21 +227,6 @@ public final class ReaderInterleavingsTest extends S3ScenarioTestBase {
   }
 
   /**
-   * Duplicate (hedged) writes to one key run concurrently. One succeeds, and the others get a 409
-   * response or find identical data.
-   */
-  @Test
-  public void toleratesConcurrentHedgedWrites() {
-    S3Config hedging = config("backoff-min = 5 ms, backoff-max = 20 ms, hedge = true");
-    StoreOptions tails = new StoreOptions(6_000_000, 2_000_000, 0.2, 300_000_000, 0.5, 1_000);
-    start(3, hedging, tails);
-    s.puts(1, 120, 10);
-    assertThat(s.count("s3.412 on own data")).isPositive();
-    assertThat(s.count("store.409")).isPositive();
-    s.check();
-  }
-
-  /**
    * A follower that has received entries from epoch 2 must ignore an uncommitted entry from epoch 1
    * in the bucket.
    */
@@ -324,25 +271,6 @@ public final class ReaderInterleavingsTest extends S3ScenarioTestBase {
   private void healLink(SimNode one, SimNode other) {
     s.cluster().network().link(one.id().value(), other.id().value()).repair();
     s.cluster().network().link(other.id().value(), one.id().value()).repair();
-  }
-
-  /**
-   * Clock jumps are safe: only consensus time uses the wall clock, and leases depend only on clock
-   * rates.
-   */
-  @Test
-  public void toleratesClockJumps() {
-    start(3, configWithLease(Duration.ofMillis(500)));
-    for (int i = 1; i <= 3; i++) {
-      s.node(i).clock().step(i == 2 ? -3_600_000_000_000L : 7_200_000_000_000L);
-      s.await(s.client(1).put(1, 20 + i));
-      assertThat(read(2, 1, ReadConsistency.LEASE)).isEqualTo(20 + i);
-    }
-    SimNode old = s.leader();
-    s.crash(old);
-    awaitNewLeader(old);
-    s.await(s.client(1).put(1, 30));
-    s.check();
   }
 
   /**

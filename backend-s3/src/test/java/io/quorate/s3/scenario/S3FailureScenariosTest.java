@@ -63,20 +63,6 @@ final class S3FailureScenariosTest extends S3ScenarioTestBase {
     assertThat(check.check(report.identity(), Need.LATEST_STATE)).isNull();
   }
 
-  /** Local disks are only caches, so losing all of them at once loses no data. */
-  @Test
-  void survivesLossOfAllDisks() {
-    start(3);
-    s.puts(1, 20, 10);
-    publishSnapshot();
-    s.puts(1, 5, 10);
-    s.happens("wipe n1+n2+n3 for 100ms");
-    s.run(Duration.ofMillis(200));
-    s.until(() -> s.cluster().leader() != null, TIMEOUT, "a leader is elected");
-    assertThat(read(1, 5, ReadConsistency.LINEARIZABLE)).isEqualTo(1_005);
-    s.check();
-  }
-
   /** Lets followers read a write whose outcome the leader learns only when the result is run. */
   private Runnable letFollowersGetAhead(SimNode leader) {
     long n = nextSlot();

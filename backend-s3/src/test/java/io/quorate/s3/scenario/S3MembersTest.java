@@ -212,17 +212,4 @@ public final class S3MembersTest extends S3ScenarioTestBase {
         .map(NodeId::value)
         .toArray(String[]::new);
   }
-
-  @Test
-  void frequentRestartsLeadToASnapshot() {
-    SimNode node = start(1);
-    for (int epoch = 1; epoch < 16; epoch++) {
-      assertThat(root().snapshot()).isNull();
-      s.crash(node);
-      s.restart(node);
-      s.run(Duration.ofSeconds(2));
-    }
-    assertThat(root().snapshot()).isNotNull();
-    s.check();
-  }
 }

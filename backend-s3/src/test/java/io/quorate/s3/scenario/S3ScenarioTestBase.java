@@ -2,7 +2,6 @@
 
 package io.quorate.s3.scenario;
 
-import io.quorate.api.ReadConsistency;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.s3.S3Config;
@@ -17,7 +16,6 @@ import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.objectstore.Hold;
 import io.quorate.sim.objectstore.SimBucket;
 import io.quorate.sim.objectstore.SimRequest;
-import io.quorate.sim.objectstore.StoreOptions;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
@@ -63,11 +61,7 @@ abstract class S3ScenarioTestBase {
   }
 
   SimNode start(int nodes, S3Config config) {
-    return start(nodes, config, StoreOptions.CALM);
-  }
-
-  SimNode start(int nodes, S3Config config, StoreOptions store) {
-    s = builder(config).nodes(nodes).seed(7).store(store).start();
+    s = builder(config).nodes(nodes).seed(7).start();
     s.await(s.client(1).put(1, 10));
     s.await(s.client(2).put(2, 10));
     s.untilEqual();
@@ -176,13 +170,6 @@ abstract class S3ScenarioTestBase {
     Pending write = s.client(1).put(1, 11);
     s.until(hold::holds, TIMEOUT, "the write is in flight");
     return write;
-  }
-
-  /** Reads a key, and waits for its value. */
-  long read(int client, int key, ReadConsistency consistency) {
-    Pending read = s.client(client).get(key, consistency);
-    s.await(read);
-    return read.value();
   }
 
   /** Waits until another replica leads a later epoch and can serve requests. */

@@ -3,6 +3,7 @@
 package io.quorate.s3.scenario;
 
 import io.quorate.s3.S3Config;
+import io.quorate.s3.guice.TestConfig;
 import io.quorate.s3.world.S3SimBackends;
 import io.quorate.s3.world.S3SimPlugin;
 import io.quorate.sim.cluster.SimBackend;
@@ -10,7 +11,6 @@ import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.contract.BackendContract;
 import io.quorate.sim.objectstore.StoreOptions;
 import io.quorate.sim.scenario.Scenario;
-import io.quorate.sim.script.ScenarioSuite;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +21,7 @@ import org.junit.jupiter.api.Test;
  * Runs the backend-independent scenarios on the S3 backend, along with related S3-specific
  * scenarios.
  */
-public final class S3ScenariosTest extends S3ScenarioTestBase
-    implements BackendContract, ScenarioSuite {
+public final class S3ScenariosTest extends S3ScenarioTestBase implements BackendContract {
   @Override
   public SimBackend backend() {
     return new S3SimPlugin().backend();
@@ -56,7 +55,7 @@ public final class S3ScenariosTest extends S3ScenarioTestBase
 
   @Override
   public List<String> scenarioFiles() {
-    return List.of("s3/failures", "s3/unreachable-peers");
+    return List.of("backend/slow-replicas", "s3/failures", "s3/unreachable-peers");
   }
 
   @Override
@@ -68,13 +67,19 @@ public final class S3ScenariosTest extends S3ScenarioTestBase
               .store(new StoreOptions(15_000_000, 10_000_000, 0.05, 100_000_000, 0, 1_000));
       case "short-timeouts" -> builder(config());
       case "long-lease" -> builder(configWithLease(Duration.ofSeconds(2)));
-      default -> throw new IllegalArgumentException("unknown setup " + name);
+      case "early-step-down" -> builder(TestConfig.of("step-down-after = 2 s"));
+      case "late-step-down" -> builder(TestConfig.of("step-down-after = 10 s"));
+      case "short-lease" -> builder(configWithLease(Duration.ofMillis(500)));
+      case "hedging" ->
+          builder(config("backoff-min = 5 ms, backoff-max = 20 ms, hedge = true"))
+              .store(new StoreOptions(6_000_000, 2_000_000, 0.2, 300_000_000, 0.5, 1_000));
+      default -> BackendContract.super.setup(name);
     };
   }
 
   @Override
   public Map<String, Supplier<Object>> scenarioValues() {
-    return Map.of("rootEpoch", () -> root().epoch());
+    return Map.of("rootEpoch", () -> root().epoch(), "snapshotSlot", this::snapshotSlot);
   }
 
   /**

@@ -54,6 +54,12 @@ final class VsrMutantsTest implements MutantSuite {
 
   private static List<MutantCase> ownMutants() {
     return List.of(
+        named("complete a VSR recovery before it is durable")
+            .replace("VsrLog", "recovering = !superblockDurable();", "recovering = false;")
+            .failsTest(
+                VsrScenariosTest.class,
+                "aCompletedRecoverySurvivesAPowerFailure",
+                "the recovery is durable"),
         named("keep a restored group in the first configuration term")
             .replace("GroupConfiguration", "if (view < VIEW_RANGE_SIZE ||", "if (true ||")
             .failsSeeds(QuorumMutants.disasters(VsrWorlds.swarm()), 1, 10, "no progress"),
@@ -108,11 +114,6 @@ final class VsrMutantsTest implements MutantSuite {
                     + " ops before starting a view)")
             .replace("DoViewChangeCollector", "!log.membersUnread()", "true")
             .failsTest(OpRepairTest.class, "doesNotStartViewWithCorruptConfiguration", "StartView"),
-        MembershipMutants.removedReplicaKeepsRunning()
-            .failsTest(
-                VsrScenariosTest.class,
-                "removedReplicaCausesNoElection",
-                "the removed replica stops"),
         // Violates VRR §7.
         named(
                 "do not ask the old voters (rule: Prepare no ops in the old configuration after"
@@ -147,9 +148,6 @@ final class VsrMutantsTest implements MutantSuite {
                     + " views before serving reads)")
             .replace("LeaderCoordinator", " && rounds.readsEnabled()", "")
             .failsTest(MemberChangeTest.class, "reconfigurationWaitsForInheritedOps", "OVERLOADED"),
-        OutboxMutants.effectsRunBeforeCatchUp()
-            .failsTest(
-                VsrScenariosTest.class, "aLeaderThatCannotProveItAttemptsNothing", "expected: 1L"),
         named("wait for logs without announcing the view")
             .replace("ViewChange", "!isProposingView()", "false")
             .failsTest(
@@ -170,9 +168,6 @@ final class VsrMutantsTest implements MutantSuite {
         OutboxMutants.effectsRunOnFollower().failsSeeds(RANDOM_FAULTS, 2, 30, ""),
         OutboxMutants.timersNotSaved().failsSeeds(RANDOM_FAULTS, 3, 30, ""),
         OutboxMutants.effectsNotSaved().failsSeeds(RANDOM_FAULTS, 3, 30, ""),
-        RuntimeMutants.clockBeforeQueues()
-            .failsTest(
-                VsrScenariosTest.class, "leaderPausedMidTurnServesNoStaleLeaseRead", "stale read"),
         named("let the only voter wait for a peer")
             .replace(
                 "Replica",
@@ -193,11 +188,6 @@ final class VsrMutantsTest implements MutantSuite {
         named("yield a view that a restart can still start")
             .replace("ViewChange", "leaseReads && log.lastNormalView() < log.view()", "false")
             .failsTest(ReadTest.class, "forfeitDoesNotEndALaterLease", "yields=true"),
-        RuntimeMutants.wallClockTrusted()
-            .failsTest(
-                VsrScenariosTest.class, "forwardClockStepExpiresNoLiveSession", "did not succeed"),
-        RuntimeMutants.fullLeaderStays()
-            .failsTest(VsrScenariosTest.class, "aFullLeaderHandsOver", "a new leader replaces"),
         // Violates VRR §4.1 step 5.
         named(
                 "commit before a quorum (rule: Count only acknowledgements from the current"
@@ -442,8 +432,6 @@ final class VsrMutantsTest implements MutantSuite {
                 VsrScenariosTest.class, "twoCorruptCopiesBlockViewChange", "without the committed"),
         RuntimeMutants.readWithoutRound()
             .failsTest(VsrScenariosTest.class, "deposedPrimaryServesNoStaleRead", "stale read"),
-        RuntimeMutants.handshakeUnchecked()
-            .failsTest(VsrScenariosTest.class, "excludesMemberWithOutdatedDisk", ""),
         named(
                 "serve a read before inherited ops are committed (rule: Commit ops from earlier"
                     + " views before serving reads)")

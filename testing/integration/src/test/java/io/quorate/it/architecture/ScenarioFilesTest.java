@@ -30,7 +30,7 @@ final class ScenarioFilesTest {
 
   @Test
   void countedEventsExist() throws IOException {
-    assertThat(find("count\\((?:note\\.)?([^)]+)\\)"))
+    assertThat(find("count\\((?:note\\.|s3\\.)?([^)]+)\\)"))
         .isNotEmpty()
         .allMatch(event -> product.contains('"' + event + '"'));
   }

@@ -31,7 +31,6 @@ import io.quorate.sim.Backends;
 import io.quorate.sim.cluster.SimMachines;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.local.Proxies;
-import io.quorate.sim.objectstore.SimBucket;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.SimKvStateMachine;
 import java.lang.reflect.InvocationHandler;
@@ -247,28 +246,6 @@ public class BrokenMinorityTest {
               : null;
         };
     return Proxies.of(Gateway.class, handler);
-  }
-
-  @Test
-  public void s3FollowerWithoutAStoreDoesNotRetryReadsOfPushedEntries() {
-    Scenario s = Scenario.of(Backends.simulated("s3")).nodes(3).start();
-    s.puts(1, 1, 0);
-    SimNode broken = s.follower(1);
-    s.happens("store-cut " + broken.id());
-    s.happens("deafen " + broken.id() + " for 600ms"); // It starts to read the log.
-    s.run(Duration.ofSeconds(2));
-    long before = requestsInTenSeconds(s);
-
-    s.puts(1, 50, 0);
-
-    assertThat(requestsInTenSeconds(s)).as("requests after the pushes").isLessThan(2 * before);
-  }
-
-  private static long requestsInTenSeconds(Scenario s) {
-    SimBucket bucket = requireNonNull(s.cluster().bucket());
-    long start = bucket.requests();
-    s.run(Duration.ofSeconds(10));
-    return bucket.requests() - start;
   }
 
   @Test

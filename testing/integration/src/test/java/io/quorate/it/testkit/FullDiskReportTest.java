@@ -16,22 +16,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how long a leader believes that a follower's disk is full. */
 public class FullDiskReportTest {
-  private static final List<String> BACKENDS = List.of("raft", "vsr", "paxos");
-
-  @Test
-  public void renewedReportKeepsEntriesAway() {
-    for (String backend : BACKENDS) {
-      Scenario s = withFullFollower(backend);
-      long lastSlot = s.follower(1).status().lastSlot();
-
-      s.puts(1, 5, 0);
-      s.run(Duration.ofSeconds(10));
-
-      assertThat(s.follower(1).status().lastSlot())
-          .as("%s: the end of the log on the full disk", backend)
-          .isEqualTo(lastSlot);
-    }
-  }
 
   @Test
   public void lateReportDoesNotBlockARecovery() {

@@ -5,10 +5,8 @@ package io.quorate.it.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
-import io.quorate.api.Role;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.LogClient;
-import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.sim.Backends;
 import io.quorate.sim.SimResult;
 import io.quorate.sim.SimScript;
@@ -19,7 +17,6 @@ import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -40,31 +37,6 @@ public class LivenessScenariosTest {
         at 1100ms crash n4 for 100ms
         at 2s lose-disk n5 for 100ms
         """);
-  }
-
-  @Test
-  public void aCompletedRecoverySurvivesAPowerFailure() {
-    for (String backend : List.of("raft", "vsr", "paxos")) {
-      Scenario s = Scenario.of(Backends.simulated(backend).ordinarily()).start();
-      s.puts(1, 3, 0);
-      SimNode lost = s.follower(1);
-      lost.loseDisk();
-      s.restart(lost);
-      s.until(() -> roleOf(lost) == Role.RECOVERING, Duration.ofSeconds(1), "the recovery starts");
-      s.until(() -> roleOf(lost) == Role.FOLLOWER, Duration.ofSeconds(5), "the recovery completes");
-
-      s.crash(lost);
-      s.isolate(lost);
-      s.restart(lost);
-      s.run(Duration.ofMillis(100));
-
-      assertThat(roleOf(lost)).as("the role on " + backend).isNotIn(null, Role.RECOVERING);
-    }
-  }
-
-  private static @Nullable Role roleOf(SimNode node) {
-    ReplicaStatus status = node.status();
-    return status == null ? null : status.role();
   }
 
   @Test
@@ -91,31 +63,6 @@ public class LivenessScenariosTest {
       assertThat(leader.location().known())
           .as("the addresses on " + backend)
           .containsEntry(moved.id(), moved.location().address());
-    }
-  }
-
-  @Test
-  public void aSnapshotReplacesEntriesThatASlowReplicaHasNotReadYet() {
-    for (String backend : List.of("raft", "vsr", "paxos")) {
-      Scenario s = Scenario.of(Backends.simulated(backend).ordinarily()).start();
-      s.puts(1, 30, 0);
-      s.run(Duration.ofSeconds(1));
-      SimNode slow = s.follower(1);
-      s.crash(slow);
-      s.happens("rot-entry " + slow.id() + " by 5");
-      for (int i = 0; i < 3; i++) {
-        s.puts(1, 5, 0);
-        s.happens("snapshot leader");
-        s.happens("snapshot " + s.follower(2).id());
-        s.run(Duration.ofSeconds(15));
-      }
-
-      // The damaged entry is read from disk, and those behind it are queued from memory.
-      s.slowApply(slow, Duration.ofMillis(100));
-      s.restart(slow);
-
-      s.untilEqual();
-      s.check();
     }
   }
 

@@ -77,12 +77,6 @@ class ProgressMutantsTest implements MutantSuite {
                 BrokenMinorityTest.class,
                 "watchAfterEventsGoneDoesNotWaitForSilentReplicas",
                 "the retained events"),
-        named("retry the read of an S3 entry that has been pushed")
-            .replace("LogFetcher", "if (slot <= log.committed().slot()) {", "if (false) {")
-            .failsTest(
-                BrokenMinorityTest.class,
-                "s3FollowerWithoutAStoreDoesNotRetryReadsOfPushedEntries",
-                "requests after the pushes"),
         named("restart the timeout of a state comparison with each connection")
             .replace(
                 "StateComparator",
@@ -104,15 +98,6 @@ class ProgressMutantsTest implements MutantSuite {
                 BrokenMinorityTest.class,
                 "s3FollowerWaitsForSpaceToStoreASnapshot",
                 "does not match the checksum"),
-        named("skip compacted entries before their snapshot is installed")
-            .replace(
-                "CommittedEntryProcessor",
-                "snapshotDueNanos = now.monotonicNanos() + SNAPSHOT_TIMEOUT_NANOS;",
-                "endRange();")
-            .failsTest(
-                LivenessScenariosTest.class,
-                "aSnapshotReplacesEntriesThatASlowReplicaHasNotReadYet",
-                "does not follow slot"),
         named("drop the members that an empty replica does not list")
             .replace("DiscoveryRound", "!lacksHistory(found)", "true")
             .replace("RoutingTable", "2 * members.size()", "0")
@@ -139,27 +124,6 @@ class ProgressMutantsTest implements MutantSuite {
                 LivenessScenariosTest.class,
                 "aRestartedReplicaKeepsTheNewAddressOfAPeer",
                 "the addresses on"),
-        named("complete a Raft recovery before it is durable")
-            .replace(
-                "DataLossRecovery",
-                "log.setDataLossState(Memory.WHOLE);",
-                "log.setDataLossState(Memory.WHOLE); state.logIntact(true);")
-            .failsTest(
-                LivenessScenariosTest.class,
-                "aCompletedRecoverySurvivesAPowerFailure",
-                "the role on raft"),
-        named("complete a VSR recovery before it is durable")
-            .replace("VsrLog", "recovering = !superblockDurable();", "recovering = false;")
-            .failsTest(
-                LivenessScenariosTest.class,
-                "aCompletedRecoverySurvivesAPowerFailure",
-                "the role on vsr"),
-        named("complete a Paxos recovery before it is durable")
-            .replace("AcceptorRecovery", "|| !log.hardStateDurable()", "")
-            .failsTest(
-                LivenessScenariosTest.class,
-                "aCompletedRecoverySurvivesAPowerFailure",
-                "the role on paxos"),
         named("back off further for each hung replica")
             .replace("RetryingCall", "searching ? 1 :", "")
             .failsTest(
@@ -184,12 +148,6 @@ class ProgressMutantsTest implements MutantSuite {
                 FullDiskReportTest.class,
                 "lateReportDoesNotBlockARecovery",
                 "the follower has the log"),
-        named("let a renewed report of a full disk expire")
-            .replace("FullDiskTracker", "fetchingSinceNanos.remove(member);", "")
-            .failsTest(
-                FullDiskReportTest.class,
-                "renewedReportKeepsEntriesAway",
-                "the end of the log on the full disk"),
         named("publish events before the group has an id")
             .replace("CommandHandler", "shared.identity.proposeIfNone();", "")
             .failsTest(

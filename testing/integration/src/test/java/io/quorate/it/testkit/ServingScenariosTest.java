@@ -2,7 +2,6 @@
 
 package io.quorate.it.testkit;
 
-import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -125,55 +124,6 @@ class ServingScenariosTest {
     assertThat(requireNonNull(slow.report()).health()).isEqualTo("ok");
     leader.order(new AdminCommand.TransferLeadership(slow.id()));
     s.until(slow::isLeader, ofSeconds(2), "the transfer succeeds");
-  }
-
-  @ParameterizedTest
-  @CsvSource({"raft, 1", "raft, 2", "vsr, 1", "vsr, 2", "paxos, 1", "paxos, 2", "s3, 1", "s3, 2"})
-  void followerWithABacklogDoesNotDelayAFailover(String backend, int follower) {
-    Scenario s = Scenario.of(Backends.simulated(backend)).start();
-    s.run(ofSeconds(7));
-    s.slowApply(s.follower(follower), ofMillis(100));
-    s.puts(1, 300, 0);
-    s.run(ofSeconds(4));
-
-    s.crash(s.leader());
-
-    s.until(s.client(2).put(1, 1)::isDone, ofSeconds(5), "a write succeeds");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
-  void slowLeaderKeepsItsRole(String backend) {
-    Scenario s = Scenario.of(Backends.simulated(backend)).start();
-    s.puts(1, 1, 0);
-    SimNode leader = s.leader();
-    long epoch = requireNonNull(leader.status()).epoch();
-    s.slowApply(leader, ofSeconds(5));
-
-    s.puts(1, 3, 0);
-
-    assertThat(requireNonNull(leader.status()).epoch()).isEqualTo(epoch);
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"raft", "vsr", "paxos"})
-  void transferSkipsAVoterThatRecoversFromALostDisk(String backend) {
-    Scenario s = Scenario.of(Backends.simulated(backend)).nodes(5).start();
-    s.puts(1, 5, 0);
-    s.run(ofSeconds(5));
-    SimNode lost = s.follower(1);
-    s.crash(s.follower(4));
-    s.happens("lose-disk " + lost.id());
-    s.run(ofSeconds(1));
-    if (!lost.isUp()) {
-      s.restart(lost);
-    }
-    s.run(ofSeconds(30));
-    SimNode old = s.leader();
-
-    old.order(new AdminCommand.TransferLeadership(null));
-
-    s.untilAnotherLeads(ofSeconds(2), old);
   }
 
   @ParameterizedTest

@@ -4,6 +4,8 @@ package io.quorate.sim.contract;
 
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.scenario.Scenario;
+import io.quorate.sim.script.ScenarioSuite;
+import java.util.List;
 
 /** The scenarios that every backend must pass: pauses, clock steps, timers and lost connections. */
 public interface BackendContract
@@ -16,7 +18,8 @@ public interface BackendContract
         PreferredLeaderContract,
         SleepContract,
         WrongClockContract,
-        SlowReaderContract {
+        SlowReaderContract,
+        ScenarioSuite {
   @Override
   SimBackend backend();
 
@@ -36,4 +39,22 @@ public interface BackendContract
   /** Starts three replicas and waits for a leader. */
   @Override
   Scenario group();
+
+  @Override
+  default List<String> scenarioFiles() {
+    return List.of("backend/slow-replicas");
+  }
+
+  @Override
+  default Scenario.Builder setup(String name) {
+    return Scenario.of(
+        switch (name) {
+          case "defaults" -> withDefaultTimeouts();
+          case "short-timeouts" -> withDefaults();
+          case "leases" -> withLeases();
+          case "random" -> backend();
+          case "ordinary" -> backend().ordinarily();
+          default -> throw new IllegalArgumentException("unknown setup " + name);
+        });
+  }
 }

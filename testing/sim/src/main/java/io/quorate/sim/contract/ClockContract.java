@@ -4,18 +4,14 @@ package io.quorate.sim.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.ReadConsistency;
 import io.quorate.api.SessionOptions;
 import io.quorate.api.SessionOptions.Order;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.sim.cluster.SimBackend;
-import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.IdleSessionClient;
-import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.function.Supplier;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.Test;
 
@@ -26,24 +22,11 @@ import org.junit.jupiter.api.Test;
  */
 public interface ClockContract {
   int PAUSE_SEEDS = 6;
-  Duration PAUSE_TIMEOUT = Duration.ofSeconds(20);
+
   Duration SESSION_EXPIRY = Duration.ofSeconds(10);
 
   /** Returns the backend with its default settings. */
   SimBackend withDefaults();
-
-  /** Returns the backend with lease reads enabled. */
-  SimBackend withLeases();
-
-  @Test
-  default void leaderPausedMidTurnServesNoStaleBoundedRead() {
-    pausedLeader(this::withDefaults, ReadConsistency.bounded(Duration.ofMillis(200)));
-  }
-
-  @Test
-  default void leaderPausedMidTurnServesNoStaleLeaseRead() {
-    pausedLeader(this::withLeases, ReadConsistency.LEASE);
-  }
 
   @Test
   default void forwardClockStepExpiresNoLiveSession() {
@@ -53,64 +36,6 @@ public interface ClockContract {
   @Test
   default void backwardClockStepExpiresNoLiveSession() {
     steppedClocks(Duration.ofHours(-2));
-  }
-
-  /** Checks that a leader that was replaced during a pause serves no stale read when it resumes. */
-  private static void pausedLeader(Supplier<SimBackend> backend, ReadConsistency consistency) {
-    for (int seed = 1; seed <= PAUSE_SEEDS; seed++) {
-      Scenario s = Scenario.of(backend.get()).seed(seed).start();
-      s.await(s.client(1).put(1, 10));
-      s.await(s.client(2).get(1, consistency));
-      s.run(Duration.ofMillis(300));
-      SimNode old = s.leader();
-      // Commit a write so that the leader has heard from a quorum just before it is paused.
-      s.await(s.client(1).put(2, 5));
-      s.isolate(old);
-      s.pause(old);
-      s.untilAnotherLeads(PAUSE_TIMEOUT, old);
-      s.await(s.client(3).put(1, 11));
-      s.run(Duration.ofMillis(300));
-      Pending read = s.client(2).get(1, consistency); // This request is sent to the old leader.
-      s.run(Duration.ofMillis(20));
-      s.resume(old);
-      s.run(Duration.ofMillis(50));
-      s.heal();
-      s.await(read);
-      s.check();
-    }
-  }
-
-  /**
-   * Checks that a follower that was paused starts its lease timer when it resumes, instead of using
-   * a clock reading from before the pause.
-   */
-  static void pausedFollower(Supplier<SimBackend> backend) {
-    for (int seed = 1; seed <= PAUSE_SEEDS; seed++) {
-      Scenario s = Scenario.of(backend.get()).seed(seed).start();
-      s.await(s.client(1).put(1, 10));
-      s.await(s.client(2).get(1, ReadConsistency.LEASE));
-      SimNode old = s.leader();
-      SimNode stopped = s.follower(1);
-      s.happens("cut " + old.id() + " " + s.follower(2).id());
-      s.run(Duration.ofMillis(700));
-      if (s.leader() == old) {
-        s.pause(stopped);
-        s.run(Duration.ofMillis(250));
-        s.resume(stopped);
-        // Give the resumed follower time to send an acknowledgement to the leader.
-        s.run(Duration.ofNanos(450_000));
-        s.isolate(old);
-        Pending write = s.client(3).put(1, 11);
-        for (int i = 0; i < 100; i++) {
-          // The result is not needed here, because s.check() fails if any read was stale.
-          var _ = s.client(2).get(1, ReadConsistency.LEASE);
-          s.run(Duration.ofMillis(2));
-        }
-        s.heal();
-        s.await(write);
-      }
-      s.check();
-    }
   }
 
   /**

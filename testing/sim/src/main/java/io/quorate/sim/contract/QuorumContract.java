@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.scenario.Scenario;
-import io.quorate.sim.script.ScenarioSuite;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,8 +18,7 @@ public interface QuorumContract
     extends BackendContract,
         PreferredLeaderContract.WithQuorum,
         SleepContract.WithQuorum,
-        DisasterRecoveryScenarios,
-        ScenarioSuite {
+        DisasterRecoveryScenarios {
   /**
    * Returns a backend that sends entries one by one, so that a restart can occur between two
    * entries.
@@ -39,24 +37,19 @@ public interface QuorumContract
 
   @Override
   default List<String> scenarioFiles() {
-    return List.of("quorum/membership", "quorum/full-disks", "quorum/lost-entries");
+    return List.of(
+        "backend/slow-replicas", "quorum/membership", "quorum/full-disks", "quorum/lost-entries");
   }
 
   @Override
   default Scenario.Builder setup(String name) {
     return switch (name) {
-      case "defaults" -> Scenario.of(withDefaults());
       case "single-entries" -> Scenario.of(withSingleEntries());
       case "frequent-snapshots" ->
           Scenario.of(withDefaults())
               .limits(SmallLimits.of(3_000, 2, RuntimeLimits.DEFAULT.tailBytesMax()));
-      default -> throw new IllegalArgumentException("unknown setup " + name);
+      default -> BackendContract.super.setup(name);
     };
-  }
-
-  @Test
-  default void resumedFollowerGrantsLeaseFromCurrentTime() {
-    ClockContract.pausedFollower(this::withLeases);
   }
 
   @Test

@@ -5,6 +5,7 @@ package io.quorate.sim.contract;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.mutant.MembershipMutants;
 import io.quorate.sim.mutant.MutantCase;
+import io.quorate.sim.mutant.OutboxMutants;
 import io.quorate.sim.mutant.RuntimeMutants;
 import io.quorate.sim.mutant.SourceMutant;
 import java.util.List;
@@ -34,6 +35,17 @@ public final class QuorumMutants {
         RuntimeMutants.ownClockTrusted()
             .failsTest(
                 test, "aLeaderThatStartedTwoDaysAheadKeepsTheTime", "ahead of the true time"),
+        MembershipMutants.removedReplicaKeepsRunning()
+            .failsTest(test, "removedReplicaCausesNoElection", "the removed replica stops"),
+        OutboxMutants.effectsRunBeforeCatchUp()
+            .failsTest(test, "aLeaderThatCannotProveItAttemptsNothing", "expected: 1L"),
+        RuntimeMutants.clockBeforeQueues()
+            .failsTest(test, "leaderPausedMidTurnServesNoStaleLeaseRead", "stale read"),
+        RuntimeMutants.wallClockTrusted()
+            .failsTest(test, "forwardClockStepExpiresNoLiveSession", "did not succeed"),
+        RuntimeMutants.fullLeaderStays()
+            .failsTest(test, "aFullLeaderHandsOver", "a new leader replaces"),
+        RuntimeMutants.handshakeUnchecked().failsTest(test, "excludesMemberWithOutdatedDisk", ""),
         MembershipMutants.laggingVoterIgnored()
             .failsTest(test, "slowFollowerLagStaysBounded", "lag of the slower follower"),
         MembershipMutants.learnersVote()
