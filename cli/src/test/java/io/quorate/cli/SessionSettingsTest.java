@@ -11,6 +11,7 @@ import io.quorate.api.error.TooManySessions;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.Await;
+import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -47,16 +48,18 @@ class SessionSettingsTest extends GroupFixture {
       Await.until("a leader is elected", () -> node.status().protocol().leader() != null);
       SessionOptions longer =
           new SessionOptions(SessionOptions.Order.SUBMISSION, Duration.ofMinutes(10));
-      node.log().openSession(longer).get(30, TimeUnit.SECONDS);
+      Session kept = node.log().openSession(longer).get(30, TimeUnit.SECONDS);
       // The client exits without closing its session, so the keep-alives stop.
       try (QuorateClient client = QuorateClient.connect(node.config().groupConfig())) {
-        client.log().openSession().get(30, TimeUnit.SECONDS);
+        Session abandoned = client.log().openSession().get(30, TimeUnit.SECONDS);
         // Poll the status, because it can be up to 20 ms out of date.
         Await.until("both sessions are open", () -> node.status().sessions() == 2);
+        Reference.reachabilityFence(abandoned); // A client closes an unreachable session.
       }
       // The session expires after the configured timeout of one second. The default is one hour.
       Await.until("the abandoned session has expired", () -> node.status().sessions() == 1);
       assertThat(node.status().sessions()).isEqualTo(1);
+      kept.close();
     }
   }
 }
