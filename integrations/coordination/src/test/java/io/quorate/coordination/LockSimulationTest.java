@@ -51,7 +51,7 @@ final class LockSimulationTest {
   /** Renewals keep the group awake. The other excluded features need the simulator's own store. */
   static Simulation simulation(String backend, long seed) {
     String features =
-        "random,-sleep,-groups,-reworded,-proxy,-rollback,-snapshot-code,-crash-loop,-restores"
+        "random,-sleep,-groups,-reworded,-proxy,-rollback,-snapshot-code,-crash-loop,-restores,-views"
             + (seed % 3 == 0 ? ",operator" : ",-operator")
             + (seed % 5 == 0 ? ",switch" : "");
     return Simulation.of(backend).seed(seed).time(Duration.ofSeconds(60)).features(features);

@@ -47,6 +47,7 @@ final class FeatureExtensions {
       // An operator's checks expect that every start succeeds.
       case SNAPSHOT_CODE -> operated ? none : new SnapshotCodeFaults(run.cluster);
       case RESTORES -> new RestoreExtension(run);
+      case VIEWS -> new QueryViewExtension(run);
       case PREFERRED -> new PreferredLeaderExtension(run);
       case SUBMIT -> new SubmitExtension(run);
       case WATCH -> {

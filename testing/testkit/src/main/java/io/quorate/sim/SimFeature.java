@@ -46,6 +46,8 @@ enum SimFeature {
   /** Restores of received snapshots are slow or fail, and such replicas must not stop the group. */
   RESTORES("restores", 0.2, Scope.OWN_STATE_MACHINE),
 
+  /** Some queries run in views, which are slow and sometimes lose their storage. */
+  VIEWS("views", 0.3, Scope.OWN_STATE_MACHINE),
   /** Replicas that share a bucket keep crashing, and are replaced under new names. */
   CRASH_LOOP("crash-loop", 0.15, Scope.OWN_STATE_MACHINE),
   ;

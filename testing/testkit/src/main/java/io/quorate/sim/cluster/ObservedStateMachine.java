@@ -4,9 +4,11 @@ package io.quorate.sim.cluster;
 
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.QueryContext;
+import io.quorate.api.statemachine.QueryView;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.StateMachineWrapper;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** A state machine wrapper that notifies a listener before each command and query. */
 class ObservedStateMachine implements StateMachineWrapper {
@@ -42,5 +44,14 @@ class ObservedStateMachine implements StateMachineWrapper {
   public byte[] query(byte[] query, QueryContext context) {
     onQuery.run();
     return machine.query(query, context);
+  }
+
+  @Override
+  public @Nullable QueryView queryView(byte[] query) {
+    QueryView view = machine.queryView(query);
+    if (view != null) {
+      onQuery.run();
+    }
+    return view;
   }
 }

@@ -4,6 +4,7 @@ package io.quorate.sim.workload;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.api.statemachine.QueryView;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.log.ByteReader;
@@ -181,6 +182,11 @@ public final class SimKvStateMachine implements StateMachine {
   public byte[] query(byte[] query) {
     int key = Bytes.getInt(query, 0);
     return new KvAnswer(true, values.getOrDefault(key, 0L), lastIndex).encode();
+  }
+
+  @Override
+  public @Nullable QueryView queryView(byte[] query) {
+    return workload == null ? null : workload.profile().views().of(node, query(query));
   }
 
   /** Returns the query that reads a key. */
