@@ -209,7 +209,10 @@ class BackendSwitchMutantsTest implements MutantSuite {
                 "slowDownloadSurvivesAnEmptiedBucket",
                 "is missing"),
         named("join a switched group if the members file was deleted")
-            .replace(StartupPolicy.class, "saved.isVoter(config.self())", "false")
+            .replace(
+                StartupPolicy.class,
+                "saved.isVoter(config.self()) ? saved.voters() : config.members()",
+                "List.of()")
             .failsTest(
                 BackendSwitchScenariosTest.class,
                 "switchedGroupRestartsWithoutItsMembersFiles",
