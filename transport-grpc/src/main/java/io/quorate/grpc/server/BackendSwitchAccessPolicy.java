@@ -8,7 +8,6 @@ import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.grpc.access.CallerIdentity;
 import io.quorate.grpc.codec.RecordBatch;
 import io.quorate.node.config.Endpoint;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.SortedMap;
 
@@ -18,9 +17,6 @@ import java.util.SortedMap;
  * the same data by connecting as a peer. This class is thread-safe.
  */
 final class BackendSwitchAccessPolicy {
-  private static final byte[] STATUS = new BackendSwitchRequest.Status().encode();
-  private static final byte[] ANNOUNCE = new BackendSwitchRequest.Announce().encode();
-
   private volatile SortedMap<NodeId, Endpoint> unlisted = Collections.emptySortedMap();
   private volatile boolean switched;
 
@@ -35,13 +31,22 @@ final class BackendSwitchAccessPolicy {
    * credentials of a replica.
    */
   boolean allows(CallerIdentity caller, RecordBatch call) {
-    if (call.type() != RecordBatch.RecordType.ASK) {
+    if (call.type() != RecordBatch.RecordType.ASK || !caller.hasPeerCredentials(unlisted)) {
       return false;
     }
     boolean status =
-        call.detail() == Gateway.Subject.SWITCH.number()
-            && (Arrays.equals(call.payload(), STATUS) || Arrays.equals(call.payload(), ANNOUNCE));
+        call.detail() == Gateway.Subject.SWITCH.number() && isStatusRequest(call.payload());
     boolean download = switched && call.detail() == Gateway.Subject.SNAPSHOTS.number();
-    return (status || download) && caller.hasPeerCredentials(unlisted);
+    return status || download;
+  }
+
+  private static boolean isStatusRequest(byte[] payload) {
+    try {
+      BackendSwitchRequest request = BackendSwitchRequest.decode(payload);
+      return request instanceof BackendSwitchRequest.Status
+          || request instanceof BackendSwitchRequest.Announce;
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
   }
 }

@@ -291,7 +291,8 @@ final class AccessControlTest {
   }
 
   private static final Call SWITCH_STATUS = switchCall(new BackendSwitchRequest.Status());
-  private static final Call ANNOUNCE = switchCall(new BackendSwitchRequest.Announce());
+  private static final Call ANNOUNCE =
+      switchCall(new BackendSwitchRequest.Announce(NodeId.of("n2")));
   private static final Call SWITCH_CHECK =
       switchCall(
           new BackendSwitchRequest.Check(new BackendSpec("raft", ""), Configuration.UNKNOWN));

@@ -108,7 +108,7 @@ final class BackendSwitchDriver implements Actor {
     this.directory = directory;
     this.worker = worker;
     this.wake = wake;
-    this.peers = new SwitchStatusPoller(environment, wake);
+    this.peers = new SwitchStatusPoller(self, environment, wake);
     this.cleaner = new OldLogCleaner(environment, stores, worker, wake);
   }
 
@@ -169,8 +169,9 @@ final class BackendSwitchDriver implements Actor {
     }
     // Wait for a normal election to finish before asking the peers whether they have switched.
     leaderLostAtNanos = Math.min(leaderLostAtNanos, nowNanos);
-    if (nowNanos - leaderLostAtNanos < SLOW_POLL_NANOS) {
-      return Math.min(due, leaderLostAtNanos + SLOW_POLL_NANOS);
+    long askAtNanos = leaderLostAtNanos + electionWaitNanos(replica);
+    if (nowNanos < askAtNanos) {
+      return Math.min(due, askAtNanos);
     }
     if (replica != null && replica.appliedSlot() > 0 && directory.lacksSnapshotOfSwitch()) {
       replica.replaceLostSnapshot(); // The quorum may need a peer that has missed the switch.
@@ -182,6 +183,13 @@ final class BackendSwitchDriver implements Actor {
     long pausedUntilNanos =
         replica != null && download == null ? peers.pausedUntilNanos() : nowNanos;
     return Math.min(due, Math.max(nowNanos + SLOW_POLL_NANOS, pausedUntilNanos));
+  }
+
+  /** A handshake usually reveals a missed switch, so without that sign the replica waits longer. */
+  private long electionWaitNanos(@Nullable Replica replica) {
+    return replica == null || directory.usesObjectStore() || replica.hasSeenIncompatiblePeer()
+        ? SLOW_POLL_NANOS
+        : PROGRESS_WAIT_NANOS;
   }
 
   /**
@@ -334,6 +342,7 @@ final class BackendSwitchDriver implements Actor {
           owner.identity(),
           nowNanos,
           SLOW_POLL_NANOS,
+          replica == null ? 0 : replica.components().transport().congestionNanos(),
           () -> replica == null ? 0 : replica.components().host().reservePoll());
       // Further responses may confirm the switch, which avoids a wait for an unavailable bucket.
       if (replica != null || !directory.usesObjectStore() || peers.hasPolledAll()) {

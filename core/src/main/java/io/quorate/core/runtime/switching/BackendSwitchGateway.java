@@ -151,7 +151,7 @@ record BackendSwitchGateway(
       case BackendSwitchRequest.Status status ->
           ReplyUtils.done(sink, tag, 0, 0, owner.status().encode());
       case BackendSwitchRequest.Announce announce -> {
-        owner.onPeerChanged();
+        owner.onPeerChanged(announce.sender());
         handle(new BackendSwitchRequest.Status(), sink, tag);
       }
       case BackendSwitchRequest.Check check ->

@@ -2,6 +2,7 @@
 
 package io.quorate.core.runtime.switching;
 
+import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.LogSeal;
@@ -16,9 +17,9 @@ public sealed interface BackendSwitchRequest {
 
   /**
    * Requests the status, and announces that the sender's own has changed. A replica that lacks its
-   * group id then polls its members at once.
+   * group id then polls that member at once.
    */
-  record Announce() implements BackendSwitchRequest {}
+  record Announce(NodeId sender) implements BackendSwitchRequest {}
 
   /**
    * Asks whether the replica can switch to a backend. The response is a {@link
@@ -50,7 +51,7 @@ public sealed interface BackendSwitchRequest {
     ByteWriter out = new ByteWriter();
     switch (this) {
       case Status status -> out.putByte(1);
-      case Announce announce -> out.putByte(5);
+      case Announce announce -> out.putByte(5).putText(announce.sender().value());
       case Check check -> {
         check.target().writeTo(out.putByte(2));
         check.members().writeTo(out);
@@ -78,7 +79,7 @@ public sealed interface BackendSwitchRequest {
       case 3 -> new Commit(LogSeal.decode(in.getBytes()));
       case 4 ->
           new Marker(BackendSpec.readFrom(in), in.getUuid(), Marker.Action.valueOf(in.getText()));
-      case 5 -> new Announce();
+      case 5 -> new Announce(NodeId.of(in.getText()));
       default -> throw new IllegalArgumentException("unknown switch request type " + type);
     };
   }

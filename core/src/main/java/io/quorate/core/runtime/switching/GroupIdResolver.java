@@ -2,8 +2,8 @@
 
 package io.quorate.core.runtime.switching;
 
+import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupIdentity;
-import io.quorate.core.identity.IdentityReport;
 import io.quorate.core.identity.Membership;
 import io.quorate.core.identity.PeerSurvey;
 import io.quorate.core.lifecycle.StartupConfig;
@@ -13,8 +13,8 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.shared.ActorWaker;
-import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -42,8 +42,7 @@ final class GroupIdResolver implements Actor {
   private final Runnable onResolved;
   private final Membership members;
   private final SwitchStatusPoller peers;
-  private final AtomicBoolean peerChanged = new AtomicBoolean();
-  private List<IdentityReport> lastReports = List.of();
+  private final Set<NodeId> changedPeers = new TreeSet<>(); // Guarded by itself.
   private long changedNanos = NOT_STARTED;
   private @Nullable String loggedReason;
 
@@ -54,13 +53,15 @@ final class GroupIdResolver implements Actor {
 
     this.replica = replica;
     members = replica.components().storage().members();
-    peers = new SwitchStatusPoller(environment, waker::wake);
+    peers = new SwitchStatusPoller(config.self(), environment, waker::wake);
   }
 
   /** Records that a member has announced a change. Thread-safe. */
-  void onPeerChanged() {
+  void onPeerChanged(NodeId peer) {
     if (members.awaitsGroupId()) {
-      peerChanged.set(true);
+      synchronized (changedPeers) {
+        changedPeers.add(peer);
+      }
       waker.wake();
     }
   }
@@ -75,7 +76,6 @@ final class GroupIdResolver implements Actor {
     if (!members.awaitsGroupId() || members.exclusion() != null || replica.haltReason() != null) {
       // This actor lives as long as the replica, and a process may have thousands.
       peers.reset();
-      lastReports = List.of();
       replica.onGroupIdResolved();
       onResolved.run();
       return Long.MAX_VALUE;
@@ -85,31 +85,33 @@ final class GroupIdResolver implements Actor {
       changedNanos = nowNanos;
       peers.announce();
     }
-    if (peerChanged.getAndSet(false)) {
-      changedNanos = nowNanos;
-      peers.hurry();
+    synchronized (changedPeers) {
+      if (!changedPeers.isEmpty()) {
+        changedNanos = nowNanos;
+        changedPeers.forEach(peers::hurry);
+        changedPeers.clear();
+      }
     }
     // Only a member that joins, or has missed an announcement, depends on this interval.
     long waitedNanos = nowNanos - changedNanos;
     long intervalNanos = Math.clamp(waitedNanos, POLL_NANOS_MIN, POLL_NANOS_MAX);
+    long congestionNanos = replica.components().transport().congestionNanos();
     peers.poll(
         GroupIdentity.UNKNOWN,
         nowNanos,
         intervalNanos,
-        () -> waitedNanos < QUIET_NANOS ? 0 : replica.components().host().reservePoll());
+        congestionNanos,
+        replica.components().host()::reservePoll);
     if (peers.hasPolledAll() && step(waitedNanos)) {
       changedNanos = nowNanos;
       return nowNanos;
     }
-    return Math.max(nowNanos + intervalNanos, peers.pausedUntilNanos());
+    return Math.max(nowNanos + intervalNanos + congestionNanos, peers.pausedUntilNanos());
   }
 
-  /** Returns true if this replica or a peer has changed its report. */
+  /** Returns true if this replica has changed its report. */
   private boolean step(long waitedNanos) {
     PeerSurvey survey = peers.survey(config, members.tombstone());
-    List<IdentityReport> reports = List.copyOf(survey.reports().values());
-    boolean changed = !reports.equals(lastReports);
-    lastReports = reports;
     boolean hasData = replica.lastSlot() > 0;
     boolean stepped;
     try {
@@ -126,7 +128,7 @@ final class GroupIdResolver implements Actor {
     } else if (waitedNanos >= QUIET_NANOS && members.waitReason() != null) {
       warn("waiting for the group id: " + members.waitReason());
     }
-    return changed || stepped;
+    return stepped;
   }
 
   private void warn(String reason) {

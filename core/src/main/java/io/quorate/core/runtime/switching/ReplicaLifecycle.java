@@ -240,10 +240,10 @@ public final class ReplicaLifecycle implements AutoCloseable {
   }
 
   /** Handles a {@link BackendSwitchRequest.Announce}. Never blocks. */
-  void onPeerChanged() {
+  void onPeerChanged(NodeId peer) {
     GroupIdResolver current = resolver;
     if (current != null) {
-      current.onPeerChanged();
+      current.onPeerChanged(peer);
     }
   }
 

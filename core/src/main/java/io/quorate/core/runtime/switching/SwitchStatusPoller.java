@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 final class SwitchStatusPoller {
   private static final long TIMEOUT_NANOS = 2_000_000_000L;
 
+  private final NodeId self;
   private final ReplicaEnvironment environment;
   private final Runnable wake;
   private final SortedMap<NodeId, PendingPeerRequest> calls = new TreeMap<>();
@@ -46,7 +47,11 @@ final class SwitchStatusPoller {
   private final Set<NodeId> unannounced = new TreeSet<>();
   private final Set<NodeId> announcing = new TreeSet<>();
 
-  SwitchStatusPoller(ReplicaEnvironment environment, Runnable wake) {
+  /** The peers at the time of the last poll. */
+  private List<NodeId> peers = List.of();
+
+  SwitchStatusPoller(NodeId self, ReplicaEnvironment environment, Runnable wake) {
+    this.self = self;
     this.environment = environment;
     this.wake = wake;
   }
@@ -54,14 +59,25 @@ final class SwitchStatusPoller {
   /** Collects responses and sends the requests that are due. Peers of other groups are ignored. */
   void poll(GroupIdentity identity, long nowNanos, long intervalNanos) {
     reservedNanos.clear();
-    poll(identity, nowNanos, intervalNanos, () -> 0);
+    poll(identity, nowNanos, intervalNanos, /* congestionNanos= */ 0, () -> 0);
   }
 
-  /** Polls the peers, and delays each request by the nanoseconds that {@code pacer} returns. */
-  void poll(GroupIdentity identity, long nowNanos, long intervalNanos, LongSupplier pacer) {
-    List<NodeId> peers = environment.peers();
+  /**
+   * Polls the peers at a pace that a process with thousands of groups can sustain.
+   *
+   * @param congestionNanos extends the interval and the timeout
+   * @param pacer returns the nanoseconds by which to delay a request
+   */
+  void poll(
+      GroupIdentity identity,
+      long nowNanos,
+      long intervalNanos,
+      long congestionNanos,
+      LongSupplier pacer) {
+    peers = environment.peers();
     statuses.keySet().retainAll(peers);
     reservedNanos.keySet().retainAll(peers);
+    urgent.retainAll(peers);
     for (NodeId peer : peers) {
       PendingPeerRequest call = calls.get(peer);
       Long last = completedNanos.get(peer);
@@ -74,30 +90,35 @@ final class SwitchStatusPoller {
         if (announcing.remove(peer) && response == null) {
           unannounced.add(peer);
         }
+        if (call.isRefused()) {
+          // The connection would redial by itself, and fail the next call while it backs off.
+          environment.disconnect(peer);
+        }
       }
       if (!calls.containsKey(peer) && urgent.remove(peer)) {
-        send(peer, nowNanos);
-      } else if (call == null && (last == null || nowNanos - last >= intervalNanos)) {
+        send(peer, nowNanos, congestionNanos);
+      } else if (call == null
+          && (last == null || nowNanos - last >= intervalNanos + congestionNanos)) {
         if (nowNanos >= reservedNanos.computeIfAbsent(peer, key -> nowNanos + pacer.getAsLong())) {
-          send(peer, nowNanos);
+          send(peer, nowNanos, congestionNanos);
         }
       }
     }
     statuses.values().removeIf(status -> identity.conflictsWith(status.identity()));
   }
 
-  /** Makes the next {@link #poll} send to each peer, as soon as its last request has ended. */
-  void hurry() {
-    urgent.addAll(environment.peers());
+  /** Makes the next {@link #poll} send to a peer, as soon as its last request has ended. */
+  void hurry(NodeId peer) {
+    urgent.add(peer);
   }
 
-  /** Like {@link #hurry}, and makes each peer poll this replica in turn. */
+  /** Like {@link #hurry} for all peers, and makes each of them poll this replica in turn. */
   void announce() {
-    hurry();
     unannounced.addAll(environment.peers());
+    urgent.addAll(unannounced);
   }
 
-  private void send(NodeId peer, long nowNanos) {
+  private void send(NodeId peer, long nowNanos, long congestionNanos) {
     reservedNanos.remove(peer);
     sentNanos.put(peer, nowNanos);
     if (unannounced.remove(peer)) {
@@ -105,7 +126,7 @@ final class SwitchStatusPoller {
     }
     BackendSwitchRequest request =
         announcing.contains(peer)
-            ? new BackendSwitchRequest.Announce()
+            ? new BackendSwitchRequest.Announce(self)
             : new BackendSwitchRequest.Status();
     calls.put(
         peer,
@@ -113,7 +134,7 @@ final class SwitchStatusPoller {
             () -> environment.gateway(peer),
             Gateway.Subject.SWITCH,
             request.encode(),
-            nowNanos + TIMEOUT_NANOS,
+            nowNanos + TIMEOUT_NANOS + congestionNanos,
             wake));
   }
 
@@ -124,9 +145,9 @@ final class SwitchStatusPoller {
         : Long.MIN_VALUE;
   }
 
-  /** Returns true if a call to every peer has succeeded or failed since the last reset. */
+  /** Returns true if a call to every peer of the last poll has ended since the last reset. */
   boolean hasPolledAll() {
-    return completedNanos.keySet().containsAll(environment.peers());
+    return completedNanos.keySet().containsAll(peers);
   }
 
   /** Returns true if the latest request to a peer was sent at or after this time, and has ended. */

@@ -8,6 +8,8 @@ import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.switching.BackendSwitchRequest.Announce;
 import io.quorate.core.runtime.switching.BackendSwitchRequest.Status;
 import java.lang.reflect.InvocationHandler;
@@ -18,9 +20,12 @@ import org.junit.jupiter.api.Test;
 
 final class SwitchStatusPollerTest {
   private static final long SECOND = 1_000_000_000;
+  private static final NodeId PEER = NodeId.of("n2");
+  private static final Announce ANNOUNCE = new Announce(NodeId.of("n1"));
 
   private final List<BackendSwitchRequest> requests = new ArrayList<>();
   private final List<ReplySink> sinks = new ArrayList<>();
+  private final List<NodeId> disconnected = new ArrayList<>();
   private final Gateway peer =
       fake(
           Gateway.class,
@@ -33,10 +38,17 @@ final class SwitchStatusPollerTest {
           });
   private final SwitchStatusPoller poller =
       new SwitchStatusPoller(
+          ANNOUNCE.sender(),
           fake(
               ReplicaEnvironment.class,
-              (_, method, _) -> method.getName().equals("peers") ? List.of(NodeId.of("n2")) : peer),
+              (_, method, arguments) ->
+                  switch (method.getName()) {
+                    case "peers" -> List.of(PEER);
+                    case "disconnect" -> disconnected.add((NodeId) arguments[0]);
+                    default -> peer;
+                  }),
           () -> {});
+  private long congestionNanos;
 
   private static <T> T fake(Class<T> type, InvocationHandler handler) {
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
@@ -44,7 +56,8 @@ final class SwitchStatusPollerTest {
 
   /** Polls in a process whose pacer delays each request by a minute. */
   private void pollAt(long seconds) {
-    poller.poll(GroupIdentity.UNKNOWN, seconds * SECOND, SECOND, () -> 60 * SECOND);
+    poller.poll(
+        GroupIdentity.UNKNOWN, seconds * SECOND, SECOND, congestionNanos, () -> 60 * SECOND);
   }
 
   private void respond() {
@@ -58,18 +71,18 @@ final class SwitchStatusPollerTest {
 
     poller.announce();
     pollAt(0);
-    assertThat(requests).containsExactly(new Announce());
+    assertThat(requests).containsExactly(ANNOUNCE);
   }
 
   @Test
   void announcementsThatCrossAreNotRepeated() {
     poller.announce();
     pollAt(0);
-    poller.hurry();
+    poller.hurry(PEER);
     respond();
     pollAt(0);
 
-    assertThat(requests).containsExactly(new Announce(), new Status());
+    assertThat(requests).containsExactly(ANNOUNCE, new Status());
   }
 
   @Test
@@ -80,7 +93,7 @@ final class SwitchStatusPollerTest {
     respond();
     pollAt(0);
 
-    assertThat(requests).containsExactly(new Announce(), new Announce());
+    assertThat(requests).containsExactly(ANNOUNCE, ANNOUNCE);
   }
 
   @Test
@@ -90,6 +103,40 @@ final class SwitchStatusPollerTest {
     assertThat(requests).hasSize(1);
 
     pollAt(80);
-    assertThat(requests).containsExactly(new Announce(), new Announce());
+    assertThat(requests).containsExactly(ANNOUNCE, ANNOUNCE);
+  }
+
+  @Test
+  void congestionExtendsTheTimeout() {
+    congestionNanos = 10 * SECOND;
+    poller.announce();
+    List.of(0L, 11L).forEach(this::pollAt);
+    assertThat(poller.hasPolledAll()).isFalse();
+
+    respond();
+    pollAt(11);
+    assertThat(poller.statuses()).containsOnlyKeys(PEER);
+  }
+
+  @Test
+  void refusedCallClosesTheConnection() {
+    poller.announce();
+    pollAt(0);
+    respond();
+    poller.hurry(PEER);
+    pollAt(0);
+    assertThat(disconnected).isEmpty();
+
+    sinks.getLast().refused(0, Refusal.of(RefusalCode.NOT_READY, "the group is not running"));
+    pollAt(0);
+    assertThat(disconnected).containsExactly(PEER);
+  }
+
+  @Test
+  void announcementOfAnUnknownNodeIsIgnored() {
+    poller.hurry(NodeId.of("n9"));
+    pollAt(0);
+
+    assertThat(requests).isEmpty();
   }
 }
