@@ -191,9 +191,9 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
       warnIfAddressDiffers();
       warnIfAddressesAreMissing();
     }
-    // Serve first, because the members poll this replica as soon as it has announced its start.
-    network().serve(replica.gateway());
     StateMachineNameFile.record(files, stateMachine.name());
+    network().serve(replica.gateway());
+    replica.onServing();
   }
 
   /** Logs a difference between the configured and the actual members, which may be unintended. */
@@ -491,11 +491,6 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   @Override
   public Gateway gateway(NodeId peer) {
     return connections.gateway(Objects.requireNonNull(peerAddresses.get(peer)));
-  }
-
-  @Override
-  public void disconnect(NodeId peer) {
-    connections.disconnect(Objects.requireNonNull(peerAddresses.get(peer)));
   }
 
   /** Releases everything. The replica must have been closed. */

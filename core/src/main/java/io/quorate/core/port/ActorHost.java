@@ -71,8 +71,8 @@ public interface ActorHost {
   }
 
   /**
-   * Reserves a turn to poll a peer, and returns the nanoseconds until that turn. The wait has no
-   * limit, because thousands of replicas can lose their leaders together.
+   * Reserves a turn to poll a peer, and returns the nanoseconds until that turn. The wait can be a
+   * minute, because thousands of replicas can lose their leaders together.
    */
   default long reservePoll() {
     return 0;

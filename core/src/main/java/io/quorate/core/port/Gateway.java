@@ -128,6 +128,9 @@ public interface Gateway {
   /** Sends an administrative request. */
   void admin(AdminCommand command, ReplySink sink, long tag);
 
+  /** Lets the next call dial at once if the connection is down, because the replica is now up. */
+  default void skipBackoff() {}
+
   /** Sends all buffered requests. */
   void flush();
 }

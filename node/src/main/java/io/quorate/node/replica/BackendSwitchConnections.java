@@ -51,7 +51,7 @@ public final class BackendSwitchConnections implements AutoCloseable {
       throw new IllegalStateException("the replica is closed");
     }
     cancelTimeout();
-    idleTimeout = resources.get(TIMER).schedule(this::closeAll, IDLE_SECONDS, TimeUnit.SECONDS);
+    idleTimeout = resources.get(TIMER).schedule(this::disconnect, IDLE_SECONDS, TimeUnit.SECONDS);
     try {
       return connections
           .computeIfAbsent(address, to -> network.connectAsReplica(group, to))
@@ -62,21 +62,13 @@ public final class BackendSwitchConnections implements AutoCloseable {
     }
   }
 
-  /** Closes the connection to an address, if there is one. */
-  public synchronized void disconnect(Endpoint address) {
-    RemoteReplica connection = connections.remove(address);
-    if (connection != null) {
-      connection.close();
-    }
-  }
-
   private void cancelTimeout() {
     if (idleTimeout != null) {
       idleTimeout.cancel(false);
     }
   }
 
-  private synchronized void closeAll() {
+  private synchronized void disconnect() {
     connections.values().forEach(RemoteReplica::close);
     connections.clear();
   }
@@ -85,6 +77,6 @@ public final class BackendSwitchConnections implements AutoCloseable {
   public synchronized void close() {
     closed = true;
     cancelTimeout();
-    closeAll();
+    disconnect();
   }
 }

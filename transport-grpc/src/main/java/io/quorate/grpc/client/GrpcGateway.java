@@ -206,7 +206,10 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
    * waiting.
    */
   private synchronized void dialAheadOfIdleClients() {
-    if (!closed && retry != null && !member().isDownForAll() && retry.cancel(false)) {
+    if (!closed
+        && retry != null
+        && (dialsOnDemand() || !member().isDownForAll())
+        && retry.cancel(false)) {
       retry = null;
       dial();
     }
@@ -276,7 +279,23 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   private void scheduleReconnect(long uptimeNanos) {
     long delayNanos = backoff.afterDisconnect(uptimeNanos);
     retryDueNanos = System.nanoTime() + delayNanos;
-    retry = member().retry(this::redial, this::isWanted, delayNanos, uptimeNanos == 0);
+    retry =
+        dialsOnDemand()
+            ? new CompletableFuture<>()
+            : member().retry(this::redial, this::isWanted, delayNanos, uptimeNanos == 0);
+  }
+
+  /**
+   * Returns true for the connection on which a replica polls a peer. Its next poll dials again, and
+   * retries in between would multiply with the groups that the peer has not started yet.
+   */
+  private boolean dialsOnDemand() {
+    return config.replica() && expected == null;
+  }
+
+  @Override
+  public void skipBackoff() {
+    retryDueNanos = System.nanoTime() - 1;
   }
 
   /** The replica may have left its group, and would otherwise be dialed forever. */

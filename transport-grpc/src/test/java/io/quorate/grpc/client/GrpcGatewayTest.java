@@ -426,6 +426,19 @@ final class GrpcGatewayTest {
   }
 
   @Test
+  void pollOfAReplicaSkipsTheBackoffOnRequest() {
+    GrpcServer server = server(0);
+    GrpcGateway gateway =
+        network.connect(server.endpoint(), c -> c.replica = true, TestConfig::disableRetries);
+    Await.until("the starting replica has refused", () -> gateway.problem().isPresent());
+    server.serveClients(handler);
+    assertThat(gateway.handshake()).isCompletedExceptionally();
+
+    gateway.skipBackoff();
+    assertThat(Await.value(gateway.handshake()).group()).isEqualTo(ORDERS);
+  }
+
+  @Test
   void closedClientRejectsCalls() {
     handler.hold();
     GrpcGateway gateway = connect();

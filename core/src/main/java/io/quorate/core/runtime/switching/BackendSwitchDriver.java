@@ -180,8 +180,7 @@ final class BackendSwitchDriver implements Actor {
     if (replica == null && download == null && directory.successorSnapshot() == null) {
       owner.retryStart();
     }
-    long pausedUntilNanos =
-        replica != null && download == null ? peers.pausedUntilNanos() : nowNanos;
+    long pausedUntilNanos = replica != null && download == null ? peers.dueNanos() : nowNanos;
     return Math.min(due, Math.max(nowNanos + SLOW_POLL_NANOS, pausedUntilNanos));
   }
 

@@ -75,7 +75,7 @@ final class GroupIdResolver implements Actor {
   public long turn(Now now) {
     if (!members.awaitsGroupId() || members.exclusion() != null || replica.haltReason() != null) {
       // This actor lives as long as the replica, and a process may have thousands.
-      peers.reset();
+      peers.finish(now.monotonicNanos());
       replica.onGroupIdResolved();
       onResolved.run();
       return Long.MAX_VALUE;
@@ -95,18 +95,17 @@ final class GroupIdResolver implements Actor {
     // Only a member that joins, or has missed an announcement, depends on this interval.
     long waitedNanos = nowNanos - changedNanos;
     long intervalNanos = Math.clamp(waitedNanos, POLL_NANOS_MIN, POLL_NANOS_MAX);
-    long congestionNanos = replica.components().transport().congestionNanos();
     peers.poll(
         GroupIdentity.UNKNOWN,
         nowNanos,
         intervalNanos,
-        congestionNanos,
+        replica.components().transport().congestionNanos(),
         replica.components().host()::reservePoll);
     if (peers.hasPolledAll() && step(waitedNanos)) {
       changedNanos = nowNanos;
       return nowNanos;
     }
-    return Math.max(nowNanos + intervalNanos + congestionNanos, peers.pausedUntilNanos());
+    return peers.dueNanos();
   }
 
   /** Returns true if this replica has changed its report. */

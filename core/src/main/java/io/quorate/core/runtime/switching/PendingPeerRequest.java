@@ -48,10 +48,6 @@ final class PendingPeerRequest implements ReplySink {
     return result != null || refusal != null || nowNanos >= deadlineNanos;
   }
 
-  boolean isRefused() {
-    return refusal != null;
-  }
-
   /** Returns the response, or null if the call has not succeeded. */
   byte @Nullable [] result() {
     return result;

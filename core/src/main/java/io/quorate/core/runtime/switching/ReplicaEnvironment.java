@@ -114,7 +114,4 @@ public interface ReplicaEnvironment {
 
   /** Returns a client connection to another replica, opening it on first use. Thread-safe. */
   Gateway gateway(NodeId peer);
-
-  /** Closes the connection of {@link #gateway}, so that its next use dials at once. Thread-safe. */
-  default void disconnect(NodeId peer) {}
 }

@@ -68,6 +68,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
   private final ActorWaker waker = new ActorWaker();
   private volatile @Nullable GroupIdResolver resolver;
   private final List<ActorHost.Handle> handles = new ArrayList<>(); // Guarded by this.
+  private boolean serving; // Guarded by this.
   private volatile @Nullable ProxyClient proxy;
 
   /** Guards transitions, which must not wait for the I/O that is done under this object's lock. */
@@ -219,13 +220,15 @@ public final class ReplicaLifecycle implements AutoCloseable {
     if (!transitionTo(LifecycleState.RUNNING)) {
       return; // A backend listener may have closed the node on this thread.
     }
+    boolean awaitsGroupId = members.membership().awaitsGroupId();
     try {
       Replica started =
           Replica.start(
               components, new Replica.Generation(generation, applier, wasLeader, waker::wake));
       replica = started;
-      if (members.membership().awaitsGroupId()) {
-        startResolver(started);
+      if (awaitsGroupId) {
+        resolver = new GroupIdResolver(config, environment, started, waker::wake);
+        startResolver();
       }
     } catch (NoSpace | IllegalArgumentException | UncheckedIOException e) {
       // The driver must not retry a partial start.
@@ -233,10 +236,20 @@ public final class ReplicaLifecycle implements AutoCloseable {
     }
   }
 
-  private synchronized void startResolver(Replica started) {
-    var created = new GroupIdResolver(config, environment, started, waker::wake);
-    resolver = created;
-    created.waker.attach(startActor("group-id", created));
+  /**
+   * Lets the replica ask its members for the group id. Call this once, when they can reach the
+   * {@link #gateway}, because they poll the replica in turn.
+   */
+  public synchronized void onServing() {
+    serving = true;
+    startResolver();
+  }
+
+  private synchronized void startResolver() {
+    GroupIdResolver current = resolver;
+    if (serving && current != null && state != LifecycleState.STOPPED) {
+      current.waker.attach(startActor("group-id", current));
+    }
   }
 
   /** Handles a {@link BackendSwitchRequest.Announce}. Never blocks. */

@@ -8,14 +8,12 @@ import io.quorate.core.identity.PeerSurvey;
 import io.quorate.core.identity.Tombstone;
 import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.core.port.Gateway;
-import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Polls the {@link BackendSwitchStatus} of the other replicas. It uses client connections, because
@@ -24,31 +22,39 @@ import java.util.stream.Stream;
 final class SwitchStatusPoller {
   private static final long TIMEOUT_NANOS = 2_000_000_000L;
 
+  /** Keeps the timeout and the interval below the time after which an idle connection closes. */
+  private static final long CONGESTION_MAX_NANOS = 10_000_000_000L;
+
+  /** How often a peer that has announced a change is asked before the pacer applies again. */
+  private static final int HURRIED_ATTEMPTS = 3;
+
+  private static final long NONE = Long.MIN_VALUE;
+
+  private static final class Peer {
+    @Nullable PendingPeerRequest call;
+    long sentNanos = NONE;
+    long completedNanos = NONE;
+
+    /** The time that the pacer has reserved for the next request. */
+    long reservedNanos = NONE;
+
+    /** Whether the next request waits for neither the interval nor the pacer. */
+    boolean urgent;
+
+    /** How many more requests skip the pacer, unless one succeeds. */
+    int unpacedAttempts;
+
+    // Whether the next request is an announcement, and whether the one in flight is.
+    boolean unannounced;
+    boolean announcing;
+  }
+
   private final NodeId self;
   private final ReplicaEnvironment environment;
   private final Runnable wake;
-  private final SortedMap<NodeId, PendingPeerRequest> calls = new TreeMap<>();
-
-  /** The time at which the last call to each peer completed. */
-  private final SortedMap<NodeId, Long> completedNanos = new TreeMap<>();
-
+  private final SortedMap<NodeId, Peer> peers = new TreeMap<>();
   private final SortedMap<NodeId, BackendSwitchStatus> statuses = new TreeMap<>();
-
-  /** The time at which the last call to each peer was sent. */
-  private final SortedMap<NodeId, Long> sentNanos = new TreeMap<>();
-
-  /** The time reserved for the next paced request to each peer. */
-  private final SortedMap<NodeId, Long> reservedNanos = new TreeMap<>();
-
-  /** The peers whose next request waits for neither the interval nor the pacer. */
-  private final Set<NodeId> urgent = new TreeSet<>();
-
-  // The peers whose next request is an announcement, and those whose request in flight is one.
-  private final Set<NodeId> unannounced = new TreeSet<>();
-  private final Set<NodeId> announcing = new TreeSet<>();
-
-  /** The peers at the time of the last poll. */
-  private List<NodeId> peers = List.of();
+  private long dueNanos = NONE;
 
   SwitchStatusPoller(NodeId self, ReplicaEnvironment environment, Runnable wake) {
     this.self = self;
@@ -58,7 +64,7 @@ final class SwitchStatusPoller {
 
   /** Collects responses and sends the requests that are due. Peers of other groups are ignored. */
   void poll(GroupIdentity identity, long nowNanos, long intervalNanos) {
-    reservedNanos.clear();
+    peers.values().forEach(peer -> peer.reservedNanos = NONE);
     poll(identity, nowNanos, intervalNanos, /* congestionNanos= */ 0, () -> 0);
   }
 
@@ -74,85 +80,135 @@ final class SwitchStatusPoller {
       long intervalNanos,
       long congestionNanos,
       LongSupplier pacer) {
-    peers = environment.peers();
-    statuses.keySet().retainAll(peers);
-    reservedNanos.keySet().retainAll(peers);
-    urgent.retainAll(peers);
-    for (NodeId peer : peers) {
-      PendingPeerRequest call = calls.get(peer);
-      Long last = completedNanos.get(peer);
-      if (call != null && call.isComplete(nowNanos)) {
-        calls.remove(peer);
-        completedNanos.put(peer, nowNanos);
-        byte[] response = call.result();
-        statuses.compute(
-            peer, (_, _) -> response == null ? null : BackendSwitchStatus.decode(response));
-        if (announcing.remove(peer) && response == null) {
-          unannounced.add(peer);
-        }
-        if (call.isRefused()) {
-          // The connection would redial by itself, and fail the next call while it backs off.
-          environment.disconnect(peer);
+    long extraNanos = Math.min(congestionNanos, CONGESTION_MAX_NANOS);
+    List<NodeId> names = environment.peers();
+    peers.keySet().retainAll(names);
+    statuses.keySet().retainAll(names);
+    dueNanos = names.isEmpty() ? nowNanos + intervalNanos : Long.MAX_VALUE;
+    for (NodeId name : names) {
+      Peer peer = peer(name);
+      collect(name, peer, nowNanos);
+      if (peer.call == null) {
+        long sendNanos = sendNanos(peer, nowNanos, intervalNanos + extraNanos, pacer);
+        if (sendNanos <= nowNanos) {
+          send(name, peer, nowNanos, TIMEOUT_NANOS + extraNanos);
+        } else {
+          dueNanos = Math.min(dueNanos, sendNanos);
         }
       }
-      if (!calls.containsKey(peer) && urgent.remove(peer)) {
-        send(peer, nowNanos, congestionNanos);
-      } else if (call == null
-          && (last == null || nowNanos - last >= intervalNanos + congestionNanos)) {
-        if (nowNanos >= reservedNanos.computeIfAbsent(peer, key -> nowNanos + pacer.getAsLong())) {
-          send(peer, nowNanos, congestionNanos);
-        }
+      PendingPeerRequest call = peer.call;
+      if (call != null) {
+        // A call that could not be sent does not wake the actor.
+        long checkNanos =
+            call.isComplete(nowNanos) ? nowNanos + intervalNanos : call.deadlineNanos();
+        dueNanos = Math.min(dueNanos, checkNanos);
       }
     }
     statuses.values().removeIf(status -> identity.conflictsWith(status.identity()));
   }
 
-  /** Makes the next {@link #poll} send to a peer, as soon as its last request has ended. */
-  void hurry(NodeId peer) {
-    urgent.add(peer);
+  private Peer peer(NodeId name) {
+    return peers.computeIfAbsent(name, _ -> new Peer());
   }
 
-  /** Like {@link #hurry} for all peers, and makes each of them poll this replica in turn. */
-  void announce() {
-    unannounced.addAll(environment.peers());
-    urgent.addAll(unannounced);
-  }
-
-  private void send(NodeId peer, long nowNanos, long congestionNanos) {
-    reservedNanos.remove(peer);
-    sentNanos.put(peer, nowNanos);
-    if (unannounced.remove(peer)) {
-      announcing.add(peer);
+  private void collect(NodeId name, Peer peer, long nowNanos) {
+    PendingPeerRequest call = peer.call;
+    if (call == null || !call.isComplete(nowNanos)) {
+      return;
     }
+    peer.call = null;
+    peer.completedNanos = nowNanos;
+    byte[] response = call.result();
+    if (response == null) {
+      statuses.remove(name);
+      peer.unannounced |= peer.announcing;
+    } else {
+      statuses.put(name, BackendSwitchStatus.decode(response));
+      peer.unpacedAttempts = peer.urgent ? peer.unpacedAttempts : 0;
+    }
+  }
+
+  /** Returns when to send the next request to a peer, or when to ask the pacer about it. */
+  private static long sendNanos(Peer peer, long nowNanos, long intervalNanos, LongSupplier pacer) {
+    if (peer.urgent) {
+      return nowNanos;
+    }
+    long earliestNanos = peer.completedNanos + intervalNanos;
+    if (nowNanos < earliestNanos || peer.unpacedAttempts > 0) {
+      return earliestNanos;
+    }
+    if (peer.reservedNanos == NONE) {
+      peer.reservedNanos = nowNanos + pacer.getAsLong();
+    }
+    return peer.reservedNanos;
+  }
+
+  private void send(NodeId name, Peer peer, long nowNanos, long timeoutNanos) {
+    boolean urgent = peer.urgent;
+    peer.urgent = false;
+    peer.unpacedAttempts = Math.max(0, peer.unpacedAttempts - 1);
+    peer.reservedNanos = NONE;
+    peer.sentNanos = nowNanos;
+    peer.announcing = peer.unannounced;
+    peer.unannounced = false;
     BackendSwitchRequest request =
-        announcing.contains(peer)
+        peer.announcing
             ? new BackendSwitchRequest.Announce(self)
             : new BackendSwitchRequest.Status();
-    calls.put(
-        peer,
+    peer.call =
         PendingPeerRequest.send(
-            () -> environment.gateway(peer),
+            () -> gateway(name, urgent),
             Gateway.Subject.SWITCH,
             request.encode(),
-            nowNanos + TIMEOUT_NANOS + congestionNanos,
-            wake));
+            nowNanos + timeoutNanos,
+            wake);
   }
 
-  /** Returns the time before which the pacer allows no request, if no response is outstanding. */
-  long pausedUntilNanos() {
-    return calls.isEmpty() && !reservedNanos.isEmpty()
-        ? Collections.min(reservedNanos.values())
-        : Long.MIN_VALUE;
+  private Gateway gateway(NodeId name, boolean urgent) {
+    Gateway gateway = environment.gateway(name);
+    if (urgent) {
+      gateway.skipBackoff();
+    }
+    return gateway;
+  }
+
+  /** Makes the next {@link #poll} send to a peer, as soon as its last request has ended. */
+  void hurry(NodeId name) {
+    peer(name).urgent = true;
+    peer(name).unpacedAttempts = HURRIED_ATTEMPTS;
+  }
+
+  /** Makes the next {@link #poll} ask each peer, which then polls this replica in turn. */
+  void announce() {
+    for (NodeId name : environment.peers()) {
+      peer(name).urgent = true;
+      peer(name).unannounced = true;
+    }
+  }
+
+  /** Sends the announcements that still wait for an earlier request, and stops polling. */
+  void finish(long nowNanos) {
+    peers.forEach((name, peer) -> {
+      if (peer.unannounced) {
+        send(name, peer, nowNanos, TIMEOUT_NANOS);
+      }
+    });
+    reset();
+  }
+
+  /** Returns when the last {@link #poll} must be repeated, unless a response arrives first. */
+  long dueNanos() {
+    return dueNanos;
   }
 
   /** Returns true if a call to every peer of the last poll has ended since the last reset. */
   boolean hasPolledAll() {
-    return completedNanos.keySet().containsAll(peers);
+    return peers.values().stream().allMatch(peer -> peer.completedNanos != NONE);
   }
 
   /** Returns true if the latest request to a peer was sent at or after this time, and has ended. */
-  boolean wasPolledSince(NodeId peer, long nanos) {
-    return !calls.containsKey(peer) && sentNanos.getOrDefault(peer, Long.MIN_VALUE) >= nanos;
+  boolean wasPolledSince(NodeId name, long nanos) {
+    return peer(name).call == null && peer(name).sentNanos >= nanos;
   }
 
   /** Returns the status of each peer that answered its last request. */
@@ -172,10 +228,8 @@ final class SwitchStatusPoller {
 
   /** Discards all responses, including those that are still in flight. */
   void reset() {
-    calls.clear();
-    reservedNanos.clear();
-    completedNanos.clear();
-    sentNanos.clear();
+    peers.clear();
     statuses.clear();
+    dueNanos = NONE;
   }
 }

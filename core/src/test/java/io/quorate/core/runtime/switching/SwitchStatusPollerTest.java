@@ -25,7 +25,6 @@ final class SwitchStatusPollerTest {
 
   private final List<BackendSwitchRequest> requests = new ArrayList<>();
   private final List<ReplySink> sinks = new ArrayList<>();
-  private final List<NodeId> disconnected = new ArrayList<>();
   private final Gateway peer =
       fake(
           Gateway.class,
@@ -41,12 +40,7 @@ final class SwitchStatusPollerTest {
           ANNOUNCE.sender(),
           fake(
               ReplicaEnvironment.class,
-              (_, method, arguments) ->
-                  switch (method.getName()) {
-                    case "peers" -> List.of(PEER);
-                    case "disconnect" -> disconnected.add((NodeId) arguments[0]);
-                    default -> peer;
-                  }),
+              (_, method, _) -> method.getName().equals("peers") ? List.of(PEER) : peer),
           () -> {});
   private long congestionNanos;
 
@@ -119,17 +113,40 @@ final class SwitchStatusPollerTest {
   }
 
   @Test
-  void refusedCallClosesTheConnection() {
-    poller.announce();
-    pollAt(0);
-    respond();
+  void peerThatAnnouncedIsAskedThreeTimesWithoutPacing() {
+    poller.hurry(PEER);
+    for (long seconds = 0; seconds < 20; seconds++) {
+      pollAt(seconds);
+      sinks.getLast().refused(0, Refusal.of(RefusalCode.NOT_READY, "the connection is down"));
+    }
+
+    assertThat(requests).hasSize(3);
+  }
+
+  @Test
+  void lastAnnouncementDoesNotWaitForTheRequestInFlight() {
     poller.hurry(PEER);
     pollAt(0);
-    assertThat(disconnected).isEmpty();
-
-    sinks.getLast().refused(0, Refusal.of(RefusalCode.NOT_READY, "the group is not running"));
+    poller.announce();
     pollAt(0);
-    assertThat(disconnected).containsExactly(PEER);
+    poller.finish(0);
+
+    assertThat(requests).containsExactly(new Status(), ANNOUNCE);
+  }
+
+  @Test
+  void nextPollIsDueAtTheTimeoutTheIntervalOrTheReservation() {
+    congestionNanos = 4 * SECOND;
+    poller.announce();
+    pollAt(0);
+    assertThat(poller.dueNanos()).isEqualTo(6 * SECOND);
+
+    respond();
+    pollAt(0);
+    assertThat(poller.dueNanos()).isEqualTo(5 * SECOND);
+
+    pollAt(5);
+    assertThat(poller.dueNanos()).isEqualTo(65 * SECOND);
   }
 
   @Test

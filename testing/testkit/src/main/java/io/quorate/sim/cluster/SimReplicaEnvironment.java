@@ -85,7 +85,9 @@ final class SimReplicaEnvironment implements ReplicaEnvironment {
                 name.endsWith("group-id")
                     ? process.host().host(name, actor, onFailure)
                     : new IdleHandle();
-    return ReplicaLifecycle.load(node.configFile(), this, host, observer).start();
+    var lifecycle = ReplicaLifecycle.load(node.configFile(), this, host, observer).start();
+    lifecycle.onServing();
+    return lifecycle;
   }
 
   /** Returns the id of a backend's live log in the object store, or null if there is none. */
