@@ -209,13 +209,7 @@ public final class RecoverCommand extends Subcommand {
 
   /** Returns the shell command that starts the replica with the same overrides. */
   private String serveCommandLine(NodeId replica) {
-    StringBuilder command =
-        new StringBuilder("quorate serve --config " + config.file() + " --node " + replica);
-    config
-        .overrides()
-        .forEach(
-            (key, value) -> command.append(" --set ").append(Launcher.quote(key + "=" + value)));
-    return command.toString();
+    return "quorate serve " + config.arguments() + " --node " + replica;
   }
 
   private QuorateConfig loadNode() {

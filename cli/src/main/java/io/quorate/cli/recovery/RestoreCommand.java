@@ -116,8 +116,8 @@ public final class RestoreCommand extends Subcommand {
           out.println(
               "  quorate admin restore "
                   + from
-                  + " --config "
-                  + config.file()
+                  + " "
+                  + config.arguments()
                   + " --node "
                   + member
                   + " --restore "

@@ -3,6 +3,7 @@
 package io.quorate.cli.support;
 
 import io.quorate.api.NodeId;
+import io.quorate.bench.Launcher;
 import io.quorate.node.QuorateConfig;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -31,6 +32,14 @@ public final class ConfigFileOptions extends CommandPart {
 
   public Map<String, String> overrides() {
     return overrides;
+  }
+
+  /** Returns these options for a command line that the user is asked to run. */
+  public String arguments() {
+    StringBuilder text = new StringBuilder("--config " + Launcher.quote(file.toString()));
+    overrides.forEach(
+        (key, value) -> text.append(" --set ").append(Launcher.quote(key + "=" + value)));
+    return text.toString();
   }
 
   /** Loads the configuration of a replica, and prints its warnings. */

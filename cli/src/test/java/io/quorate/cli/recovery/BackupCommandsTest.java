@@ -82,10 +82,11 @@ class BackupCommandsTest extends GroupFixture {
         .contains("must be a Unix timestamp in seconds")
         .hasLineCount(1);
 
-    CommandResult.run("admin restore", backup, "--config", config, "--node", "a")
+    CommandResult.run(
+            "admin restore", backup, "--config", config, "--node", "a", "--set", "snapshot.keep=3")
         .assertSucceeds()
         .contains("a of group copy (vsr) is prepared in " + directory.resolve("new/copy/a"))
-        .contains("--node b --restore ");
+        .contains("--set snapshot.keep=3 --node b --restore ");
     assertThat(directory.resolve("new/copy/b")).doesNotExist();
   }
 

@@ -95,7 +95,7 @@ class RecoverCommandTest extends GroupFixture {
     CommandResult run = recover("--set", "data-dir=" + other);
 
     assertThat(run.err()).isEmpty();
-    assertThat(run.out()).contains("--node n1 --set 'data-dir=" + other + "'");
+    assertThat(run.out()).contains("--set 'data-dir=" + other + "' --node n1");
     assertThat(other.resolve("orders/n1/identity")).exists();
   }
 
