@@ -1,4 +1,5 @@
-<!-- Logging is off by default. "serve" sets the level and format from its configuration, and
+<!-- Commands report their own errors, so they turn logging off. Other programs on this class path
+     log warnings. "serve" sets the level and format from its configuration, and
      -Dquorate.log=DEBUG enables logging for any command. -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
@@ -21,7 +22,7 @@
       <withFormattedMessage>true</withFormattedMessage>
     </encoder>
   </appender>
-  <logger name="io.quorate" level="${quorate.log:-OFF}"/>
+  <logger name="io.quorate" level="${quorate.log:-${quorate.log.default:-WARN}}"/>
   <root level="OFF">
     <appender-ref ref="${quorate.log.format:-text}"/>
   </root>

@@ -69,6 +69,7 @@ public final class Main extends CommandGroup {
 
   /** Runs one command and exits with its status. */
   public static void main(String[] args) {
+    System.setProperty("quorate.log.default", "OFF"); // See logback.xml.
     DnsCacheSettings.shortenTtls();
     LogManager.getLogManager()
         .reset(); // Stop libraries that use java.util.logging from writing to the console.
