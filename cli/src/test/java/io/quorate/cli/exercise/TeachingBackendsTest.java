@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,23 +74,34 @@ final class TeachingBackendsTest {
     MatchResult command = find("--seed (\\d+)\\.\\.(\\d+) --time (\\d+)s");
     MatchResult change = find("(?m)^\\| " + number + " \\| `(\\w+)` \\| `(.+)` \\| `(.+)` \\|$");
     String file = change.group(1) + ".java";
-    String outcome = "No problem";
-    try (Submission classes =
-        Figure2Test.compileMutant(sources(), file, change.group(2), change.group(3), directory)) {
-      Simulation simulation =
-          simulationOf(classes, change.group(1))
-              .time(Duration.ofSeconds(Long.parseLong(command.group(3))));
-      int lastSeed = Integer.parseInt(command.group(2));
-      for (int seed = Integer.parseInt(command.group(1)); seed <= lastSeed; seed++) {
-        SimResult result = simulation.seed(seed).run();
-        if (result.failure() != null) {
-          boolean stuck = Property.violatedIn(result.trace()) == Property.LIVENESS;
-          outcome = stuck ? "No progress" : "Safety violation";
-          break;
-        }
-      }
+    String answer = find("(?m)^" + number + "\\. \\*\\*(.+?)\\.\\*\\*").group(1);
+    var scenario =
+        SimScript.parse(Files.readString(SAMPLE.resolve("worksheet/" + number + ".txt")));
+    PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
+    try (Submission original = Submission.compile(sources(), err);
+        Submission changed =
+            Figure2Test.compileMutant(
+                sources(), file, change.group(2), change.group(3), directory)) {
+      assertThat(simulationOf(original, change.group(1)).run(scenario).failure()).isNull();
+      Simulation simulation = simulationOf(changed, change.group(1));
+      assertThat(outcomeOf(Stream.of(simulation.run(scenario)))).isEqualTo(answer);
+
+      Simulation random = simulation.time(Duration.ofSeconds(Long.parseLong(command.group(3))));
+      Stream<SimResult> results =
+          IntStream.rangeClosed(
+                  Integer.parseInt(command.group(1)), Integer.parseInt(command.group(2)))
+              .mapToObj(seed -> random.seed(seed).run());
+      assertThat(outcomeOf(results)).isEqualTo(answer);
     }
-    assertThat(outcome).isEqualTo(find("(?m)^" + number + "\\. \\*\\*(.+?)\\.\\*\\*").group(1));
+  }
+
+  private static String outcomeOf(Stream<SimResult> results) {
+    return results
+        .filter(result -> result.failure() != null)
+        .map(result -> Property.violatedIn(result.trace()) == Property.LIVENESS)
+        .map(stuck -> stuck ? "No progress" : "Safety violation")
+        .findFirst()
+        .orElse("No problem");
   }
 
   @Test
