@@ -848,6 +848,8 @@
                 <sourceFileInclude>io/quorate/vsr/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/vsr/guice/*.java</sourceFileInclude>
               </sourceFileIncludes>
+              <!-- The web fonts would add 4 MB to each jar. -->
+              <additionalOptions>--no-fonts</additionalOptions>
               <additionalJOptions>
                 <option>-J-XX:TieredStopAtLevel=1</option>
                 <option>-J-XX:+UseSerialGC</option>

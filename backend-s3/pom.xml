@@ -62,6 +62,18 @@
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>netty-nio-client</artifactId>
+      <!-- If an application selects Netty 4.2, these unused modules require others that are
+           missing, which breaks the module path. -->
+      <exclusions>
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-codec-marshalling</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-codec-protobuf</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <!-- The SDK loads these modules to get credentials from a service: Kubernetes
          service accounts and assumed roles (sts), SSO (sso, ssooidc), "aws login" (signin). -->

@@ -11,22 +11,22 @@ jobs:
     outputs:
       names: ${{ steps.list.outputs.names }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - id: list
         run: echo "names=$(.ci/soak --list | jq -cnR '[inputs]')" >> "$GITHUB_OUTPUT"
   soak:
     needs: parts
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04 # Later images lack conda, which installs grpcurl.
     timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
         part: ${{ fromJSON(needs.parts.outputs.names) }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # The rolling upgrade builds a released commit.
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
@@ -39,7 +39,7 @@ jobs:
           # (github.com/actions/runner-images/issues/12096).
           MAVEN_ARGS: -Dchromium=google-chrome
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: reports-${{ matrix.part }}
           path: |
