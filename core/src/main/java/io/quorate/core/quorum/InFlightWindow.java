@@ -2,6 +2,7 @@
 
 package io.quorate.core.quorum;
 
+import java.util.ArrayDeque;
 import io.quorate.core.check.Check;
 
 /**
@@ -9,11 +10,11 @@ import io.quorate.core.check.Check;
  * unacknowledged replication message, in send order.
  */
 public final class InFlightWindow {
-  private final long[] lastSlots;
-  private final long[] sizes;
+  private record Message(long lastSlot, long sizeBytes) {}
+
+  private final ArrayDeque<Message> messages = new ArrayDeque<>(0);
+  private final int messagesMax;
   private final long bytesMax;
-  private int first;
-  private int count;
   private long bytes;
 
   /**
@@ -24,8 +25,7 @@ public final class InFlightWindow {
 
   /** Creates an empty window. The byte limit may be exceeded by one message. */
   public InFlightWindow(int messagesMax, long bytesMax) {
-    this.lastSlots = new long[messagesMax];
-    this.sizes = new long[messagesMax];
+    this.messagesMax = messagesMax;
     this.bytesMax = bytesMax;
   }
 
@@ -34,33 +34,27 @@ public final class InFlightWindow {
    * accepts a message of any size.
    */
   public boolean isFull() {
-    return count == lastSlots.length || (count > 0 && bytes >= bytesMax);
+    return messages.size() == messagesMax || (!messages.isEmpty() && bytes >= bytesMax);
   }
 
   /** Records a sent message. */
   public void add(long lastSlot, long sizeBytes) {
-    Check.that(
-        count < lastSlots.length, "the replication window is full: %s messages in flight", count);
-    int at = (first + count) % lastSlots.length;
-    lastSlots[at] = lastSlot;
-    sizes[at] = sizeBytes;
-    count++;
+    int count = messages.size();
+    Check.that(count < messagesMax, "the replication window is full: %s messages in flight", count);
+    messages.add(new Message(lastSlot, sizeBytes));
     bytes += sizeBytes;
   }
 
   /** Removes the messages that end at or before {@code slot}. */
   public void acknowledge(long slot) {
-    while (count > 0 && lastSlots[first] <= slot) {
-      bytes -= sizes[first];
-      first = (first + 1) % lastSlots.length;
-      count--;
+    while (!messages.isEmpty() && messages.getFirst().lastSlot <= slot) {
+      bytes -= messages.removeFirst().sizeBytes;
     }
   }
 
   /** Empties the window. */
   public void clear() {
-    first = 0;
-    count = 0;
+    messages.clear();
     bytes = 0;
   }
 

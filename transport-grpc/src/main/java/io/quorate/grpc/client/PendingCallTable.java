@@ -24,20 +24,23 @@ import org.slf4j.LoggerFactory;
 final class PendingCallTable {
   private static final Logger log = LoggerFactory.getLogger(PendingCallTable.class);
 
+  /** Small, because a process can have thousands of idle connections. */
+  private static final int INITIAL_CAPACITY = 4;
+
   private final int callsMax;
   private final ReentrantLock lock = new ReentrantLock();
-  private @Nullable ReplySink[] sinks = new ReplySink[64];
-  private long[] tags = new long[64];
-  private boolean[] mutating = new boolean[64];
-  private int[] free = new int[64];
+  private @Nullable ReplySink[] sinks = new ReplySink[INITIAL_CAPACITY];
+  private long[] tags = new long[INITIAL_CAPACITY];
+  private boolean[] mutating = new boolean[INITIAL_CAPACITY];
+  private int[] free = new int[INITIAL_CAPACITY];
   private int freeCount;
   private int used;
   private boolean closed;
 
   // Scratch space for delivering the responses in one frame. Used only by the receiving thread.
-  private @Nullable ReplySink[] answered = new ReplySink[64];
-  private long[] answeredTags = new long[64];
-  private final Set<ReplySink> sinksToFlush = Collections.newSetFromMap(new IdentityHashMap<>());
+  private @Nullable ReplySink[] answered = new ReplySink[INITIAL_CAPACITY];
+  private long[] answeredTags = new long[INITIAL_CAPACITY];
+  private final Set<ReplySink> sinksToFlush = Collections.newSetFromMap(new IdentityHashMap<>(INITIAL_CAPACITY));
 
   PendingCallTable(int callsMax) {
     this.callsMax = callsMax;

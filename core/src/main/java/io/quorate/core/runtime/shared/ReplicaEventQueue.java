@@ -20,7 +20,7 @@ public final class ReplicaEventQueue {
   /**
    * The initial queue capacity. It is small because a process may host a thousand idle replicas.
    */
-  private static final int INITIAL_CAPACITY = 64;
+  private static final int INITIAL_CAPACITY = 16;
 
   /** An administrative request for the protocol. */
   public record AdminCall(AdminCommand command, ReplySink sink, long tag) {}

@@ -40,7 +40,7 @@ public final class LogReader implements Actor {
   // This queue needs no limit, because the protocol requests at most one log read and a few
   // snapshot chunks per peer at a time.
   private final SpscUnboundedAtomicArrayQueue<Request> queue =
-      new SpscUnboundedAtomicArrayQueue<>(64);
+      new SpscUnboundedAtomicArrayQueue<>(8);
   private final SharedState shared;
   private final SnapshotStore snapshots;
   public final SnapshotLeases leases = new SnapshotLeases();
