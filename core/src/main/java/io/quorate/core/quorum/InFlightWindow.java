@@ -2,8 +2,8 @@
 
 package io.quorate.core.quorum;
 
-import java.util.ArrayDeque;
 import io.quorate.core.check.Check;
+import java.util.ArrayDeque;
 
 /**
  * The flow control window for one follower. It records the last slot and the size of each

@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A gateway to a remote replica. It keeps one connection to one endpoint and reconnects with
- * exponential backoff. It stops reconnecting if no calls arrive, and resumes with the next one.
+ * exponential backoff. It stops reconnecting if no calls arrive, and resumes with the next one. The
+ * gateway on which a replica polls a peer reconnects only for a call.
  *
  * <p>Calls are batched until {@link #flush} is called or a frame is full, and for as long as the
  * connection is not writable. Calls from one thread arrive in order. Responses are delivered on an
@@ -208,6 +209,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   private synchronized void dialAheadOfIdleClients() {
     if (!closed
         && retry != null
+        && System.nanoTime() - retryDueNanos > 0
         && (dialsOnDemand() || !member().isDownForAll())
         && retry.cancel(false)) {
       retry = null;

@@ -40,7 +40,8 @@ final class PendingCallTable {
   // Scratch space for delivering the responses in one frame. Used only by the receiving thread.
   private @Nullable ReplySink[] answered = new ReplySink[INITIAL_CAPACITY];
   private long[] answeredTags = new long[INITIAL_CAPACITY];
-  private final Set<ReplySink> sinksToFlush = Collections.newSetFromMap(new IdentityHashMap<>(INITIAL_CAPACITY));
+  private final Set<ReplySink> sinksToFlush =
+      Collections.newSetFromMap(new IdentityHashMap<>(INITIAL_CAPACITY));
 
   PendingCallTable(int callsMax) {
     this.callsMax = callsMax;

@@ -15,6 +15,7 @@ import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.shared.ActorWaker;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -39,6 +40,7 @@ final class GroupIdResolver implements Actor {
   private final StartupConfig config;
 
   private final Replica replica;
+  private final BooleanSupplier serving;
   private final Runnable onResolved;
   private final Membership members;
   private final SwitchStatusPoller peers;
@@ -47,7 +49,12 @@ final class GroupIdResolver implements Actor {
   private @Nullable String loggedReason;
 
   GroupIdResolver(
-      StartupConfig config, ReplicaEnvironment environment, Replica replica, Runnable onResolved) {
+      StartupConfig config,
+      ReplicaEnvironment environment,
+      Replica replica,
+      BooleanSupplier serving,
+      Runnable onResolved) {
+    this.serving = serving;
     this.onResolved = onResolved;
     this.config = config;
 
@@ -80,6 +87,9 @@ final class GroupIdResolver implements Actor {
       onResolved.run();
       return Long.MAX_VALUE;
     }
+    if (!serving.getAsBoolean()) {
+      return Long.MAX_VALUE;
+    }
     long nowNanos = now.monotonicNanos();
     if (changedNanos == NOT_STARTED) {
       changedNanos = nowNanos;
@@ -94,7 +104,7 @@ final class GroupIdResolver implements Actor {
     }
     // Only a member that joins, or has missed an announcement, depends on this interval.
     long waitedNanos = nowNanos - changedNanos;
-    long intervalNanos = Math.clamp(waitedNanos, POLL_NANOS_MIN, POLL_NANOS_MAX);
+    long intervalNanos = waitedNanos < POLL_NANOS_MAX ? POLL_NANOS_MIN : POLL_NANOS_MAX;
     peers.poll(
         GroupIdentity.UNKNOWN,
         nowNanos,
@@ -119,7 +129,7 @@ final class GroupIdResolver implements Actor {
       warn("cannot store the group id: " + e.getMessage());
       return false;
     }
-    if (stepped) {
+    if (stepped && members.awaitsGroupId()) {
       peers.announce();
     }
     if (stepped && !hasData && !members.awaitsGroupId() && members.isMember()) {

@@ -68,7 +68,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
   private final ActorWaker waker = new ActorWaker();
   private volatile @Nullable GroupIdResolver resolver;
   private final List<ActorHost.Handle> handles = new ArrayList<>(); // Guarded by this.
-  private boolean serving; // Guarded by this.
+  private volatile boolean serving;
   private volatile @Nullable ProxyClient proxy;
 
   /** Guards transitions, which must not wait for the I/O that is done under this object's lock. */
@@ -227,8 +227,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
               components, new Replica.Generation(generation, applier, wasLeader, waker::wake));
       replica = started;
       if (awaitsGroupId) {
-        resolver = new GroupIdResolver(config, environment, started, waker::wake);
-        startResolver();
+        startResolver(started);
       }
     } catch (NoSpace | IllegalArgumentException | UncheckedIOException e) {
       // The driver must not retry a partial start.
@@ -236,19 +235,21 @@ public final class ReplicaLifecycle implements AutoCloseable {
     }
   }
 
-  /**
-   * Lets the replica ask its members for the group id. Call this once, when they can reach the
-   * {@link #gateway}, because they poll the replica in turn.
-   */
-  public synchronized void onServing() {
-    serving = true;
-    startResolver();
+  private synchronized void startResolver(Replica started) {
+    var created = new GroupIdResolver(config, environment, started, () -> serving, waker::wake);
+    resolver = created;
+    created.waker.attach(startActor("group-id", created));
   }
 
-  private synchronized void startResolver() {
+  /**
+   * Lets the replica ask its members for the group id. Call this when they can reach the {@link
+   * #gateway}, because they poll the replica in turn. Never blocks.
+   */
+  public void onServing() {
+    serving = true;
     GroupIdResolver current = resolver;
-    if (serving && current != null && state != LifecycleState.STOPPED) {
-      current.waker.attach(startActor("group-id", current));
+    if (current != null) {
+      current.waker.wake();
     }
   }
 

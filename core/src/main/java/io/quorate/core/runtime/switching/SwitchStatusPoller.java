@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class SwitchStatusPoller {
   private static final long TIMEOUT_NANOS = 2_000_000_000L;
 
-  /** Keeps the timeout and the interval below the time after which an idle connection closes. */
+  /** Keeps the timeout below the time after which an idle connection closes. */
   private static final long CONGESTION_MAX_NANOS = 10_000_000_000L;
 
   /** How often a peer that has announced a change is asked before the pacer applies again. */
@@ -144,7 +144,7 @@ final class SwitchStatusPoller {
   }
 
   private void send(NodeId name, Peer peer, long nowNanos, long timeoutNanos) {
-    boolean urgent = peer.urgent;
+    boolean urgent = peer.urgent || peer.unpacedAttempts > 0;
     peer.urgent = false;
     peer.unpacedAttempts = Math.max(0, peer.unpacedAttempts - 1);
     peer.reservedNanos = NONE;
