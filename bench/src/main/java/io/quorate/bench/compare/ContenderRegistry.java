@@ -3,6 +3,7 @@
 package io.quorate.bench.compare;
 
 import io.quorate.bench.guice.BackendPlugins;
+import io.quorate.bench.guice.TransportPlugins;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.StartException;
@@ -76,6 +77,14 @@ public final class ContenderRegistry {
    * @throws ConfigurationException if any are invalid; it lists all problems
    */
   public static void check(CompareOptions options) {
+    if (options.runningGroup() == null) {
+      TransportPlugins.requireMeasured(
+          List.of(
+              options
+                  .qualifiedSettings()
+                  .getOrDefault(TransportPlugins.KEY, TransportPlugins.DEFAULT)),
+          "Remove it, and pass '--set transport=NAME'.");
+    }
     for (String name : options.backends()) {
       if (BACKENDS.contains(name) && options.runningGroup() == null) {
         QuorateContender.check(name, options);

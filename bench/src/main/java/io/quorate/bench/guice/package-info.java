@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Internal: Creates backends from the Guice modules of their plugins. */
+/** Internal: Finds the plugins on the class path, and creates backends from their Guice modules. */
 @NullMarked
 package io.quorate.bench.guice;
 

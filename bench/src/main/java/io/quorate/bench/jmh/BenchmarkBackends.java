@@ -5,6 +5,7 @@ package io.quorate.bench.jmh;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.bench.guice.BackendPlugins;
+import io.quorate.bench.guice.TransportPlugins;
 import io.quorate.core.port.Backend;
 import io.quorate.core.protocol.Seat;
 import io.quorate.node.config.ConfigurationException;
@@ -63,8 +64,16 @@ final class BenchmarkBackends {
     return settings;
   }
 
+  /** Returns the settings of a backend that runs on a transport. */
+  static Map<String, String> settings(String backend, String transport) {
+    Map<String, String> settings = settings(backend);
+    settings.putAll(overrides(transport));
+    settings.put(TransportPlugins.KEY, transport);
+    return settings;
+  }
+
   /**
-   * Returns the user's settings for a backend: the system properties {@code quorate.<name>.*}.
+   * Returns the user's settings for a plugin: the system properties {@code quorate.<name>.*}.
    *
    * @throws ConfigurationException if one of them selects another object store
    */

@@ -4,6 +4,7 @@ package io.quorate.bench.jmh;
 
 import io.quorate.bench.TempDirectories;
 import io.quorate.bench.guice.BackendPlugins;
+import io.quorate.bench.guice.TransportPlugins;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -73,12 +74,8 @@ final class BenchmarkSelection {
     }
     requireKnownParameters(jmhArgs);
     sharedOnly = selected.stream().allMatch(entry -> isShared(entry.getUsername()));
-    for (String variant : variants()) {
-      if (!SharedBenchmark.VARIANTS.contains(variant)) {
-        throw new CommandLineOptionException(
-            "unknown variant '%s'; use one of %s"
-                .formatted(variant, String.join(", ", SharedBenchmark.VARIANTS)));
-      }
+    if (!lists) {
+      requireValidVariants(selected.stream().anyMatch(entry -> isShared(entry.getUsername())));
     }
     for (String callers : commandLine.getParameter("callers").orElse(List.of())) {
       if (!callers.matches("[1-9]\\d{0,8}")) {
@@ -92,6 +89,26 @@ final class BenchmarkSelection {
       // runs.
       backends().forEach(BenchmarkBackends::named);
     }
+  }
+
+  /** Rejects any choice of a transport that the run would ignore. */
+  private void requireValidVariants(boolean anyShared) throws CommandLineOptionException {
+    List<String> known = new ArrayList<>(List.of(SharedBenchmark.MEMORY));
+    known.addAll(TransportPlugins.names());
+    for (String variant : variants()) {
+      if (!known.contains(variant)) {
+        throw new CommandLineOptionException(
+            "unknown variant '%s'; use one of %s, or add a transport's jar to QUORATE_CLASSPATH"
+                .formatted(variant, String.join(", ", known)));
+      }
+    }
+    if (!anyShared && commandLine.getParameter("variant").hasValue()) {
+      throw new CommandLineOptionException(
+          "the selected benchmarks use no transport; remove '-p variant'");
+    }
+    TransportPlugins.requireMeasured(
+        anyShared ? variants() : List.of(),
+        "Remove it, and pass '-p variant=NAME' to run the shared suite on a transport.");
   }
 
   /**
@@ -126,7 +143,7 @@ final class BenchmarkSelection {
   }
 
   private Collection<String> variants() {
-    return commandLine.getParameter("variant").orElse(SharedBenchmark.VARIANTS);
+    return commandLine.getParameter("variant").orElse(SharedBenchmark.DEFAULT_VARIANTS);
   }
 
   /**
@@ -164,8 +181,8 @@ final class BenchmarkSelection {
     }
     List<Options> runs = new ArrayList<>();
     for (String variant : variants()) {
-      // gRPC, Netty and the AWS SDK take much longer to JIT-compile than the protocols.
-      TimeValue time = TimeValue.milliseconds(variant.equals(SharedBenchmark.GRPC) ? 4000 : 1000);
+      // A transport and the AWS SDK take much longer to JIT-compile than the protocols.
+      TimeValue time = TimeValue.milliseconds(variant.equals(SharedBenchmark.MEMORY) ? 1000 : 4000);
       OptionsBuilder options = new OptionsBuilder();
       includes.forEach(options::include);
       commandLine.getExcludes().forEach(options::exclude);

@@ -40,8 +40,9 @@ final class JmhResultTable {
         results.stream()
             .filter(result -> BenchmarkSelection.isShared(result.getParams().getBenchmark()))
             .sorted(
-                Comparator.comparingInt(
-                        (RunResult each) -> SharedBenchmark.VARIANTS.indexOf(variant(each)))
+                Comparator.comparing(
+                        (RunResult each) -> !variant(each).equals(SharedBenchmark.MEMORY))
+                    .thenComparing(JmhResultTable::variant)
                     .thenComparingInt(each -> METHODS.indexOf(methodName(each.getParams()))))
             .toList();
     if (shared.isEmpty()) {
@@ -123,18 +124,25 @@ final class JmhResultTable {
           "memory: no network or disk, so nothing is durable. A snapshot is taken after"
               + " every 16 MiB of log to limit heap usage.");
     }
-    if (variants.contains(SharedBenchmark.GRPC)) {
+    List<String> transports =
+        variants.stream().filter(name -> !name.equals(SharedBenchmark.MEMORY)).distinct().toList();
+    for (String name : transports) {
       notes.add(
-          "grpc: gRPC on loopback; fsync before each acknowledgement, in " + dataLocation() + ".");
-      if (backends.contains("s3")) {
-        notes.add("      The S3 server runs locally with fsync enabled and no added latency.");
-      }
+          "%s: %s; fsync before each acknowledgement, in %s."
+              .formatted(
+                  name,
+                  name.equals(SharedBenchmark.GRPC) ? "gRPC on loopback" : "a transport plugin",
+                  dataLocation()));
+    }
+    if (!transports.isEmpty() && backends.contains("s3")) {
+      notes.add("      The S3 server runs locally with fsync enabled and no added latency.");
     }
     SortedMap<String, String> changed = new TreeMap<>();
     if (backends.contains("s3")) {
       changed.put("quorate.s3.max-puts-per-second", "0 (no limit)");
     }
     backends.forEach(name -> changed.putAll(BenchmarkBackends.overrides(name)));
+    transports.forEach(name -> changed.putAll(BenchmarkBackends.overrides(name)));
     changed.forEach((key, value) -> notes.add("Non-default setting: " + key + " = " + value));
     return notes;
   }

@@ -5,6 +5,7 @@ package io.quorate.bench.jmh;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
 import io.quorate.api.Session;
+import io.quorate.bench.guice.TransportPlugins;
 import io.quorate.core.check.Check;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.s3.endpoint.LatencyModel;
@@ -44,14 +45,17 @@ import org.openjdk.jmh.annotations.Warmup;
 @Measurement(iterations = 10, time = 1)
 public class SharedBenchmark {
   static final String MEMORY = "memory";
-  static final String GRPC = "grpc";
-  static final List<String> VARIANTS = List.of(MEMORY, GRPC);
+  static final String GRPC = TransportPlugins.DEFAULT;
+  static final List<String> DEFAULT_VARIANTS = List.of(MEMORY, GRPC);
 
   /** The backend. {@link Benchmarks} replaces this default with all plugins on the class path. */
   @Param("raft")
   public String backend = "raft";
 
-  /** The network and storage: {@link InMemoryBenchmarkCluster} or {@link GrpcBenchmarkCluster}. */
+  /**
+   * The network and storage: {@code memory} for an {@link InMemoryBenchmarkCluster}, or the name of
+   * the transport of a {@link NetworkBenchmarkCluster}.
+   */
   @Param({MEMORY, GRPC})
   public String variant = MEMORY;
 
@@ -95,15 +99,14 @@ public class SharedBenchmark {
   public void start()
       throws IOException, InterruptedException, ExecutionException, TimeoutException {
     BenchmarkCluster started =
-        switch (variant) {
-          case MEMORY ->
-              new InMemoryBenchmarkCluster(
-                  BenchmarkBackends.named(backend), ClientOptions.DEFAULT.callbacks());
-          case GRPC ->
-              new GrpcBenchmarkCluster(
-                  backend, BenchmarkBackends.settings(backend), LatencyModel.NONE, Counter::new);
-          default -> throw new IllegalArgumentException("variant must be one of " + VARIANTS);
-        };
+        variant.equals(MEMORY)
+            ? new InMemoryBenchmarkCluster(
+                BenchmarkBackends.named(backend), ClientOptions.DEFAULT.callbacks())
+            : new NetworkBenchmarkCluster(
+                backend,
+                BenchmarkBackends.settings(backend, variant),
+                LatencyModel.NONE,
+                Counter::new);
     try {
       session = started.client().openSession().get(Window.TIMEOUT_SECONDS, TimeUnit.SECONDS);
       group = started;

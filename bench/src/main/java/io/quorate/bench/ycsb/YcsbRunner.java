@@ -3,7 +3,7 @@
 package io.quorate.bench.ycsb;
 
 import io.quorate.bench.compare.ShutdownGuard;
-import io.quorate.bench.jmh.GrpcBenchmarkCluster;
+import io.quorate.bench.jmh.NetworkBenchmarkCluster;
 import io.quorate.s3.endpoint.LatencyModel;
 import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.jvm.ChildJvm;
@@ -48,8 +48,9 @@ public record YcsbRunner(int records, int operations, int threads, Path director
       String backend, Set<YcsbWorkload> workloads, Consumer<String> progress)
       throws IOException, InterruptedException {
     Map<YcsbWorkload, YcsbResult> results = new EnumMap<>(YcsbWorkload.class);
-    try (GrpcBenchmarkCluster group =
-        new GrpcBenchmarkCluster(backend, Map.of(), LatencyModel.STANDARD, KvStateMachine::new)) {
+    try (NetworkBenchmarkCluster group =
+        new NetworkBenchmarkCluster(
+            backend, Map.of(), LatencyModel.STANDARD, KvStateMachine::new)) {
       Path config = Files.writeString(directory.resolve(backend + ".conf"), group.configuration());
       Set<String> loaded = new HashSet<>();
       for (YcsbWorkload workload : new TreeSet<>(workloads)) {

@@ -42,7 +42,7 @@ final class BenchmarksTest {
           SessionTableBenchmark.class,
           SlabBenchmark.class);
 
-  private record Run(int status, String out, String err) {}
+  record Run(int status, String out, String err) {}
 
   @BeforeAll
   static void isolate() {
@@ -173,7 +173,8 @@ final class BenchmarksTest {
           """
           -p backend=x           | unknown backend 'x'. Use one of acme, paxos, raft, s3, vsr
           CoreRound -p backend=x | unknown backend 'x'
-          -p variant=disk        | unknown variant 'disk'; use one of memory, grpc
+          -p variant=disk        | unknown variant 'disk'; use one of memory, grpc, pigeon
+          Slab -p variant=pigeon | the selected benchmarks use no transport
           -p callers=0           | the 'callers' parameter must be a positive number, was 0
           -p caller=4            | unknown parameter 'caller'; use one of backend, batch
           noSuchBenchmark        | no benchmark matches
@@ -197,7 +198,7 @@ final class BenchmarksTest {
     assertThat(runBenchmarks("-lp Shared").out).contains("{acme, paxos, raft, s3, vsr}");
   }
 
-  private static Run runBenchmarks(String words, String... more) {
+  static Run runBenchmarks(String words, String... more) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     int status =

@@ -5,7 +5,7 @@ package io.quorate.bench.ycsb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.bench.jmh.GrpcBenchmarkCluster;
+import io.quorate.bench.jmh.NetworkBenchmarkCluster;
 import io.quorate.s3.endpoint.LatencyModel;
 import io.quorate.samples.kv.KvStateMachine;
 import java.io.IOException;
@@ -64,7 +64,7 @@ final class YcsbTest {
   @Test
   void scansSpanPagesAndDetectWrongData() throws Exception {
     try (var group =
-        new GrpcBenchmarkCluster("raft", Map.of(), LatencyModel.NONE, KvStateMachine::new)) {
+        new NetworkBenchmarkCluster("raft", Map.of(), LatencyModel.NONE, KvStateMachine::new)) {
       Properties properties = new Properties();
       properties.putAll(Map.of("recordcount", "4", "fieldcount", "400", "dataintegrity", "true"));
       properties.put(

@@ -31,7 +31,8 @@ import picocli.CommandLine.Unmatched;
       "  -rff FILE            Save the results as JSON.",
       "  -prof NAME           Add a profiler; -lprof lists them.",
       "",
-      "To add a third-party backend, put its jar in QUORATE_CLASSPATH.",
+      "To add a third-party backend or transport, put its jar in QUORATE_CLASSPATH.",
+      "Select a transport with -p variant=NAME.",
       "Quick check: quorate bench -wi 0 -i 1 -r 100ms"
     })
 public final class BenchCommand implements Callable<Integer> {

@@ -4,6 +4,7 @@ package io.quorate.cli.bench;
 
 import io.quorate.bench.TextTable;
 import io.quorate.bench.compare.ContenderRegistry;
+import io.quorate.bench.guice.TransportPlugins;
 import io.quorate.bench.ycsb.YcsbResult;
 import io.quorate.bench.ycsb.YcsbRunner;
 import io.quorate.bench.ycsb.YcsbWorkload;
@@ -97,6 +98,8 @@ public final class YcsbCommand extends Subcommand {
       throw CommandException.usageError("--backends and --workloads must not be empty");
     }
     CompareOptionParser.requireKnown("backend", backends, ContenderRegistry.BACKENDS);
+    TransportPlugins.requireMeasured(
+        List.of(TransportPlugins.DEFAULT), "Remove it, because this command always uses gRPC.");
     return workloads.stream()
         .map(name -> name.toLowerCase(Locale.ROOT))
         .map(name -> CompareOptionParser.parseEnum("--workloads", name, YcsbWorkload.values()))

@@ -19,10 +19,11 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Three nodes and a remote client in this JVM, started through the public API. They use gRPC on
- * loopback and fsync. A backend that needs an object store gets the embedded S3 server.
+ * Three nodes and a remote client in this JVM, started through the public API. They use fsync, and
+ * gRPC on loopback unless the settings select another transport. A backend that needs an object
+ * store gets the embedded S3 server.
  */
-public final class GrpcBenchmarkCluster implements BenchmarkCluster {
+public final class NetworkBenchmarkCluster implements BenchmarkCluster {
   /** Created first, so that Ctrl-C during startup leaves no files behind. */
   private final ShutdownGuard guard = new ShutdownGuard();
 
@@ -30,7 +31,7 @@ public final class GrpcBenchmarkCluster implements BenchmarkCluster {
   private final QuorateClient client;
 
   /** Starts a group whose settings differ from the defaults as given. */
-  public GrpcBenchmarkCluster(
+  public NetworkBenchmarkCluster(
       String backend,
       Map<String, String> settings,
       LatencyModel latency,
