@@ -55,12 +55,14 @@ final class ComparisonTable {
 
   static String describeError(Results results) {
     int rounds = results.options().repeat();
-    return rounds > 1
-        ? "Means of "
+    if (rounds == 1) {
+      return "Only one round was run, so the margin of error is unknown.";
+    }
+    return rounds < MeanEstimate.INTERVAL_ROUNDS_MIN
+        ? "Means of 2 rounds, with both values. For confidence intervals, pass '--repeat 6'."
+        : "Means of "
             + rounds
-            + " rounds, with 95% confidence intervals."
-            + (rounds < 4 ? " To narrow them, pass '--repeat 6'." : "")
-        : "Only one round was run, so the margin of error is unknown.";
+            + " rounds ± the 95% confidence interval, or (lowest to highest) if they vary widely.";
   }
 
   static ReportTable summary(Results results, String point) {
@@ -142,19 +144,17 @@ final class ComparisonTable {
   /** Adds the throughput ratios, which are more precise than the throughputs themselves. */
   private void addRatios(String prefix) {
     if (rows.size() > 1) {
-      addText(
+      table.add(
           prefix + "throughput relative to " + rows.getFirst().contender(),
+          rows,
           row ->
-              row.ratio() == null
-                  ? "-"
-                  : MeanEstimate.stored(row.ratio().mean(), row.ratio().error()).format(""),
-          "wraps");
+              cell(new HtmlBuilder().open("td", "class", "value"), row.formatRatio(results), ""));
     }
   }
 
   private void addTolerance(String prefix) {
     addText(
-        prefix + FailureTolerance.TITLE, row -> FailureTolerance.describe(results, row), "wraps");
+        prefix + FailureTolerance.TITLE, row -> FailureTolerance.describe(results, row), "value");
   }
 
   /** A row with a prefix belongs to a sweep, which has no other place for a failed check. */
@@ -165,12 +165,16 @@ final class ComparisonTable {
         rows,
         row -> {
           String failure = prefix.isEmpty() || row.history().passed() ? "" : " FAILED";
-          return row.has(metric) ? valueCell(row, metric, winners.contains(row), failure) : ABSENT;
+          if (row.has(metric)) {
+            return valueCell(row, metric, winners.contains(row), failure);
+          }
+          return metric == Metric.MONTHLY_COST && !results.reachesPricedRate(row)
+              ? Cell.of("not reached", "value")
+              : ABSENT;
         });
   }
 
-  private static Cell valueCell(ResultRow row, Metric metric, boolean best, String failure) {
-    MeanEstimate estimate = metric.estimate(row.figure(metric));
+  private Cell valueCell(ResultRow row, Metric metric, boolean best, String failure) {
     HtmlBuilder html =
         new HtmlBuilder()
             .open(
@@ -183,9 +187,13 @@ final class ComparisonTable {
                 row.contender(),
                 "data-figure",
                 metric.key);
-    html.text(estimate.formatMean(metric.unit)).span(estimate.formatInterval(), "range");
-    return new Cell(
-        estimate.format(metric.unit) + failure, html.span(failure, "bad").close().toString());
+    return cell(html, row.format(results, metric), failure);
+  }
+
+  /** Completes the open {@code td} element. */
+  private static Cell cell(HtmlBuilder html, MeanEstimate.Text value, String failure) {
+    html.text(value.mean()).span(value.spread(), "range");
+    return new Cell(value.joined() + failure, html.span(failure, "bad").close().toString());
   }
 
   private void addCheck(String title, String check, Function<HistoryValidationResult, Cell> cell) {

@@ -3,11 +3,15 @@
 package io.quorate.bench.report;
 
 import static io.quorate.bench.StoredValues.round;
+import static io.quorate.bench.report.ReportNumberFormatter.formatNumber;
+import static io.quorate.bench.report.ReportNumberFormatter.withUnit;
 
 import io.quorate.bench.StoredValues;
 import io.quorate.bench.compare.RunResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
 
 /**
  * The monthly cost of each system as a function of load, and the loads at which two systems cost
@@ -23,7 +27,12 @@ record CostCurves(
   private static final List<Double> LOADS =
       List.of(0.1, 0.3, 1.0, 3.0, 10.0, 30.0, 100.0, 300.0, 1e3, 3e3, 1e4, 3e4, 1e5);
 
-  record Curve(String contender, int machines, double idle, List<Double> dollars) {}
+  /** The monthly cost at the first {@code dollars.size()} loads. */
+  record Curve(String contender, int machines, double idle, List<Double> dollars) {
+    String name() {
+      return contender + " on " + (machines == 1 ? "one machine" : machines + " machines");
+    }
+  }
 
   record Crossover(
       String contender,
@@ -35,12 +44,6 @@ record CostCurves(
 
   /** The cost curve of a contender that runs on a given number of machines. */
   private record Line(String contender, boolean store, CostModel dollars) {
-    String name() {
-      return contender
-          + " on "
-          + (dollars.machines() == 1 ? "one machine" : dollars.machines() + " machines");
-    }
-
     Curve curve() {
       return new Curve(
           contender,
@@ -52,7 +55,7 @@ record CostCurves(
 
   /**
    * Computes the costs of each contender from its median run. For a parameter sweep, uses the
-   * parameter value with the highest throughput.
+   * parameter value with the highest throughput. {@link #upTo} completes the result.
    */
   static CostCurves of(List<ResultRow> table, List<RunResult> runs) {
     List<String> assumptions = new ArrayList<>();
@@ -111,33 +114,62 @@ record CostCurves(
         other.contender,
         loads,
         cheaperIdle ? store.contender : other.contender,
-        describeCrossover(store, other, loads, cheaperIdle));
+        "");
   }
 
-  private static String describeCrossover(
-      Line store, Line other, List<Double> loads, boolean cheaperIdle) {
-    Line first = cheaperIdle ? store : other;
-    Line second = cheaperIdle ? other : store;
-    String idle =
-        "(idle: %s versus %s per month)"
+  /**
+   * Ends each curve at the highest rate that its contender reached, and describes the crossovers
+   * that remain. The price of a higher rate would suggest that it can be bought.
+   */
+  CostCurves upTo(ToDoubleFunction<String> reached) {
+    List<Curve> curves = new ArrayList<>();
+    for (Curve curve : perMonth) {
+      double limit = reached.applyAsDouble(curve.contender);
+      long loads = perSecond.stream().filter(load -> load <= limit).count();
+      List<Double> dollars = curve.dollars.stream().limit(loads).toList();
+      curves.add(new Curve(curve.contender, curve.machines, curve.idle, dollars));
+    }
+    List<Crossover> reachable = new ArrayList<>();
+    for (Crossover each : crossovers) {
+      double limit =
+          Math.min(reached.applyAsDouble(each.contender), reached.applyAsDouble(each.against));
+      List<Double> loads = each.atPerSecond.stream().filter(load -> load <= limit).toList();
+      reachable.add(
+          new Crossover(
+              each.contender,
+              each.machines,
+              each.against,
+              loads,
+              each.cheaperWhenIdle,
+              describe(each, loads)));
+    }
+    return new CostCurves(assumptions, point, perSecond, curves, reachable);
+  }
+
+  private String describe(Crossover crossover, List<Double> loads) {
+    Curve store =
+        curve(each ->
+            each.contender.equals(crossover.contender) && each.machines == crossover.machines);
+    Curve other = curve(each -> each.contender.equals(crossover.against));
+    boolean storeFirst = crossover.cheaperWhenIdle.equals(store.contender);
+    Curve first = storeFirst ? store : other;
+    Curve second = storeFirst ? other : store;
+    String cheaper =
+        "%s is cheaper than %s (idle: %s versus %s per month)"
             .formatted(
-                ReportNumberFormatter.withUnit(round(first.dollars.perIdleMonth()), "$"),
-                ReportNumberFormatter.withUnit(round(second.dollars.perIdleMonth()), "$"));
+                first.name(), second.name(), withUnit(first.idle, "$"), withUnit(second.idle, "$"));
     if (loads.isEmpty()) {
-      return "%s is cheaper than %s at any load %s.".formatted(first.name(), second.name(), idle);
+      return "At any rate that both reached, " + cheaper + ".";
     }
-    String text =
-        "Up to a sustained %s commands/s, %s is cheaper than %s %s"
-            .formatted(
-                ReportNumberFormatter.formatNumber(loads.get(0)),
-                first.name(),
-                second.name(),
-                idle);
-    if (loads.size() == 1) {
-      return text + ". Above that, " + second.contender + " is cheaper.";
-    }
-    return text
-        + ". Above that, %s is cheaper up to %s commands/s."
-            .formatted(second.contender, ReportNumberFormatter.formatNumber(loads.get(1)));
+    return "Up to a sustained %s commands/s, %s. Above that, %s is cheaper%s."
+        .formatted(
+            formatNumber(loads.getFirst()),
+            cheaper,
+            second.contender,
+            loads.size() == 1 ? "" : " up to " + formatNumber(loads.get(1)) + " commands/s");
+  }
+
+  private Curve curve(Predicate<Curve> matches) {
+    return perMonth.stream().filter(matches).findFirst().orElseThrow();
   }
 }

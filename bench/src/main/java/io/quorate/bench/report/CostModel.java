@@ -54,6 +54,9 @@ record CostModel(
   /** The protocol overhead per command, in bytes, that is sent to each follower under load. */
   static final int OVERHEAD_BYTES = 34;
 
+  /** The commands per second of {@link Metric#MONTHLY_COST}. */
+  static final int PRICED_RATE = 1000;
+
   private static final double HOURS_PER_MONTH = 730;
   private static final double SECONDS_PER_MONTH = HOURS_PER_MONTH * 3600;
   private static final double LOAD_MIN = 0.01;

@@ -11,6 +11,7 @@ import io.quorate.bench.faults.FaultMatrix.Cell;
 import io.quorate.bench.faults.FaultMatrix.Row;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Renders a fault matrix for a terminal, the HTML report and the manual. */
 public record FaultMatrixSection(FaultMatrix matrix) {
@@ -20,6 +21,9 @@ public record FaultMatrixSection(FaultMatrix matrix) {
 
   /** The shortest pause that a summary shows. */
   private static final int PAUSE_MILLIS_MIN = 500;
+
+  /** The shortest pause that the page marks as an outage. */
+  private static final int OUTAGE_MILLIS_MIN = 5000;
 
   /** A backend is clearly worse than another if its median pause is this many times as long. */
   private static final int WORSE_FACTOR = 2;
@@ -67,13 +71,11 @@ public record FaultMatrixSection(FaultMatrix matrix) {
     return lines;
   }
 
-  /**
-   * Names the faults in which one contender is clearly worse, and those that have no such fault.
-   */
-  List<String> recommend(List<String> contenders) {
+  /** Names the faults in which a contender is clearly worse, and the contenders that never are. */
+  Optional<String> recommend(List<String> contenders) {
     List<String> names = matrix.backends().stream().filter(contenders::contains).toList();
     List<String> robust = new ArrayList<>(names);
-    List<String> sentences = new ArrayList<>();
+    List<String> pauses = new ArrayList<>();
     for (Row row : matrix.rows()) {
       long best = names.stream().mapToLong(name -> median(row, name)).min().orElse(0);
       List<String> worse =
@@ -82,29 +84,18 @@ public record FaultMatrixSection(FaultMatrix matrix) {
               .toList();
       if (!worse.isEmpty()) {
         robust.removeAll(worse);
-        sentences.add(
-            "In the simulated %s, %s (best: %s)."
-                .formatted(
-                    row.fault(),
-                    ReportNumberFormatter.joinWithAnd(
-                        worse.stream()
-                            .map(name -> name + " pauses for " + seconds(median(row, name)))
-                            .toList()),
-                    seconds(best)));
+        pauses.add(row.fault() + " (" + String.join(", ", worse) + ")");
       }
     }
-    if (!sentences.isEmpty() && !robust.isEmpty()) {
-      sentences.addFirst(
-          "Among %s, choose %s if the following faults matter to you."
-              .formatted(
-                  ReportNumberFormatter.joinWithAnd(names),
-                  ReportNumberFormatter.joinWithOr(robust)));
+    if (pauses.isEmpty()) {
+      return Optional.empty();
     }
-    return sentences;
-  }
-
-  private static String seconds(long millis) {
-    return MeanEstimate.of(millis / 1e3).format("s");
+    String faults = "the simulated " + ReportNumberFormatter.joinWithAnd(pauses);
+    return Optional.of(
+        robust.isEmpty()
+            ? "Expect longer pauses in " + faults + "."
+            : "To avoid the longer pauses in %s, choose %s."
+                .formatted(faults, ReportNumberFormatter.joinWithOr(robust)));
   }
 
   private long median(Row row, String backend) {
@@ -139,6 +130,9 @@ public record FaultMatrixSection(FaultMatrix matrix) {
             + CAVEAT,
         "class",
         "note");
+    html.open("p", "class", "key").text("Median: ");
+    html.span(formatNumber(PAUSE_MILLIS_MIN) + " ms or more", "pause").text(" ");
+    html.span(formatNumber(OUTAGE_MILLIS_MIN) + " ms or more", "outage").closeLine();
     ReportTable table = new ReportTable("", matrix.backends());
     for (Row row : matrix.rows()) {
       String name = row.fault() + ": " + row.description();
@@ -153,7 +147,8 @@ public record FaultMatrixSection(FaultMatrix matrix) {
 
   private static ReportTable.Cell withReplay(Cell cell) {
     long millis = cell.medianMillis();
-    String style = millis >= 5000 ? "outage" : millis >= PAUSE_MILLIS_MIN ? "pause" : "value";
+    String style =
+        millis >= OUTAGE_MILLIS_MIN ? "outage" : millis >= PAUSE_MILLIS_MIN ? "pause" : "value";
     HtmlBuilder html = new HtmlBuilder().open("td", "class", style).open("details");
     html.textElement("summary", format(cell)).textElement("code", cell.replay());
     return new ReportTable.Cell(format(cell), html.close().close().toString());

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Renders the self-contained {@code report.html}, which embeds {@code results.json}. This class
- * generates the text and tables, and the page's script draws the plots.
+ * generates the text and tables, and the page's script draws each {@link Plot} from its table.
  */
 final class HtmlReport {
   private static final String CHARTS = "/META-INF/resources/webjars/chart.js/";
@@ -68,6 +68,8 @@ final class HtmlReport {
     parts.put("faultsLink", results.faults().isEmpty() ? "" : "<a href=\"#faults\">Faults</a>");
     parts.put("changesLink", baselineChanges == null ? "" : "<a href=\"#against\">Changes</a>");
     parts.put("banner", renderBanner(baselineChanges));
+    parts.put("recommendation", renderRecommendation());
+    parts.put("summary", renderSummary());
     parts.put("findings", renderFindings());
     parts.put("against", baselineChanges == null ? "" : baselineChanges.html());
     parts.put("plots", renderPlots());
@@ -162,16 +164,25 @@ final class HtmlReport {
     return html.list(results.notes(), "class", "notes").toString();
   }
 
-  /** Adds the main metrics, the recommendation and any warnings. */
-  private void appendSummary(HtmlBuilder html) {
+  private String renderRecommendation() {
+    List<String> sentences = RecommendationGenerator.generate(results);
+    if (sentences.isEmpty()) {
+      return "";
+    }
+    HtmlBuilder html = new HtmlBuilder().open("section", "id", "recommendation");
+    return html.textElement("h2", "Recommendation").list(sentences).closeLine().toString();
+  }
+
+  /** Renders the main metrics and any warnings. */
+  private String renderSummary() {
     String point = WinnerSelector.peakPoint(results.table());
-    html.open("div", "id", "summary");
+    HtmlBuilder html = new HtmlBuilder();
     html.raw(
         renderTable("Summary" + results.atPoint(point), ComparisonTable.summary(results, point)));
-    html.list(RecommendationGenerator.generate(results), "class", "recommendation");
     Stream.concat(ReportNotes.warnings(results).stream(), RunWarnings.formatAll(results).stream())
         .forEach(warning -> html.textElement("p", warning, "class", "caution"));
-    html.textElement("p", ReportNotes.describeHistoryCheck(results), "class", "note").closeLine();
+    return html.textElement("p", ReportNotes.describeHistoryCheck(results), "class", "note")
+        .toString();
   }
 
   /** Renders all metrics. A sweep gets an overview, and a collapsed table for each value. */
@@ -200,40 +211,29 @@ final class HtmlReport {
     if (swept) {
       appendSweepSelector(html);
     }
-    String medianRun = results.options().repeat() > 1 ? " Shows the median round." : "";
+    var plots = new Plots(results);
     html.open("div", "class", "plots");
-    appendSummary(html);
-    appendPlot(
-        html,
-        "timeline",
-        "Throughput over time",
-        "Throughput is measured in 100 ms intervals." + describeFault() + medianRun);
-    appendPlot(
-        html,
-        "latencies",
-        "Latency by percentile",
-        "Includes all calls, even those made during a fault." + medianRun);
-    if (swept) {
-      appendPlot(
-          html,
-          "load-latency",
-          "Latency by load",
-          "p99 latency and throughput for each value of the swept parameter. Points"
-              + " toward the lower right are better.");
-      appendPlot(
-          html,
-          "load-cost",
-          "Cost by load",
-          "Cost in dollars per million commands, assuming that the measured throughput is"
-              + " sustained.");
+    for (String point : results.points()) {
+      if (!results.rowsAt(point).isEmpty()) {
+        html.open("div", "class", "point", "data-point", point);
+        html.raw(plots.timeline(point).html()).raw(plots.latencies(point).html()).closeLine();
+      }
     }
-    if (!results.costs().perMonth().isEmpty()) {
-      appendPlot(
-          html,
-          "months",
-          "Monthly cost by load",
-          "Estimated from list prices; see the Costs section. Lines overlap where costs"
-              + " are equal.");
+    if (swept) {
+      String caption =
+          "p99 latency and throughput for each value of the swept parameter. Points toward the"
+              + " lower right are better.";
+      Metric p99 = Metric.P99.steady(results);
+      html.raw(plots.byLoad("load-latency", "Latency by load", caption, p99).html());
+    }
+    if (swept && results.has(Metric.COST)) {
+      String caption =
+          "Cost in dollars per million commands, assuming that the measured throughput is"
+              + " sustained.";
+      html.raw(plots.byLoad("load-cost", "Cost by load", caption, Metric.COST).html());
+    }
+    if (results.costs().perMonth().stream().anyMatch(curve -> !curve.dollars().isEmpty())) {
+      html.raw(plots.monthlyCost().html());
     }
     html.closeLine();
     if (!swept) {
@@ -245,11 +245,6 @@ final class HtmlReport {
     return html.toString();
   }
 
-  private String describeFault() {
-    String fault = results.options().fault();
-    return fault.equals("none") ? "" : " Dashed lines mark the fault (%s).".formatted(fault);
-  }
-
   /** Renders the control that selects which value of the swept parameter is plotted. */
   private void appendSweepSelector(HtmlBuilder html) {
 
@@ -259,21 +254,11 @@ final class HtmlReport {
     html.open("select", "id", "point");
     for (String point : results.points()) {
       if (point.equals(peakPoint)) {
-        html.textElement("option", point, "selected", "selected");
+        html.textElement("option", point, "value", point, "selected", "selected");
       } else {
-        html.textElement("option", point);
+        html.textElement("option", point, "value", point);
       }
     }
-    html.close().closeLine();
-  }
-
-  static void appendPlot(HtmlBuilder html, String id, String title, String caption) {
-    html.open("figure");
-    html.textElement("h3", title).textElement("figcaption", caption);
-    html.open("div", "class", "plot");
-    html.textElement("canvas", "", "id", id, "role", "img", "aria-label", title + ". " + caption);
-    html.close().open("details").textElement("summary", "Show as table");
-    html.open("div", "class", "scroll", "id", id + "-figures", "tabindex", "0").close();
     html.close().closeLine();
   }
 

@@ -3,8 +3,11 @@
 package io.quorate.bench.report;
 
 import static io.quorate.bench.StoredValues.round;
+import static io.quorate.bench.report.ReportNumberFormatter.formatNumber;
+import static io.quorate.bench.report.ReportNumberFormatter.withUnit;
 
 import java.math.BigDecimal;
+import java.math.MathContext;
 import java.math.RoundingMode;
 import java.util.Arrays;
 import org.apache.commons.math3.distribution.TDistribution;
@@ -17,8 +20,24 @@ import org.jspecify.annotations.Nullable;
  * @param error the half-width of the 95% confidence interval; infinite for a single run
  */
 public record MeanEstimate(double mean, double error) {
-  /** The relative error above which an interval is too skewed for the ± notation. */
-  private static final double SYMMETRIC_MAX = 0.3;
+  /** The relative error above which an interval says less than the values of the rounds. */
+  private static final double RELATIVE_ERROR_MAX = 0.3;
+
+  /** The fewest rounds for an interval. With two, it is 13 times as wide as their difference. */
+  static final int INTERVAL_ROUNDS_MIN = 3;
+
+  private static final MathContext THREE_DIGITS = new MathContext(3);
+
+  /**
+   * An estimate as the report shows it.
+   *
+   * @param spread such as {@code ±0.5} or {@code (22 to 90)}; empty if it is zero or unknown
+   */
+  record Text(String mean, String spread) {
+    String joined() {
+      return (mean + " " + spread).strip();
+    }
+  }
 
   /** Estimates the mean from at least one sample. */
   public static MeanEstimate of(double... samples) {
@@ -47,40 +66,31 @@ public record MeanEstimate(double mean, double error) {
     return Double.isFinite(error) ? round(error < mean * 1e-9 ? 0 : error) : null;
   }
 
-  /** Formats the mean with the digits that its error supports. */
-  String formatMean(String unit) {
-    BigDecimal rounded;
-    if (error == 0) {
-      rounded = BigDecimal.valueOf(round(mean)).stripTrailingZeros();
-    } else if (Double.isInfinite(error)) {
-      rounded = ReportNumberFormatter.round(mean);
-    } else {
-      rounded = new BigDecimal(mean).setScale(scale(), RoundingMode.HALF_EVEN);
-    }
-    return ReportNumberFormatter.withUnit(rounded, unit);
-  }
-
   /**
-   * Formats the confidence interval, or returns an empty string if there is none. A wide one is
-   * computed for the logarithm of the mean (the delta method), because no metric can be negative.
+   * Formats the mean with its confidence interval, or with the lowest and the highest of the given
+   * rounds if they are too few or too different for an interval.
    */
-  String formatInterval() {
-    if (error == 0 || Double.isInfinite(error)) {
-      return "";
+  Text format(String unit, double... rounds) {
+    if (error == 0) {
+      return new Text(withUnit(round(mean), unit), "");
     }
-    if (error <= SYMMETRIC_MAX * mean) {
-      return "±"
-          + ReportNumberFormatter.formatNumber(coarse(error).setScale(scale(), RoundingMode.UP));
+    if (Double.isInfinite(error)) {
+      return new Text(withUnit(ReportNumberFormatter.round(mean), unit), "");
     }
-    double factor = Math.exp(error / mean);
-    return "(%s–%s)"
-        .formatted(
-            ReportNumberFormatter.formatNumber(coarse(mean / factor)),
-            ReportNumberFormatter.formatNumber(coarse(mean * factor)));
+    if (rounds.length >= INTERVAL_ROUNDS_MIN && error <= RELATIVE_ERROR_MAX * mean) {
+      return new Text(
+          withUnit(new BigDecimal(mean).setScale(scale(), RoundingMode.HALF_EVEN), unit),
+          "±" + formatNumber(coarse(error).setScale(scale(), RoundingMode.UP)));
+    }
+    String lowest = formatNumber(threeDigits(StatUtils.min(rounds)));
+    String highest = formatNumber(threeDigits(StatUtils.max(rounds)));
+    return new Text(
+        withUnit(threeDigits(mean), unit),
+        lowest.equals(highest) ? "" : "(%s to %s)".formatted(lowest, highest));
   }
 
-  String format(String unit) {
-    return (formatMean(unit) + " " + formatInterval()).strip();
+  private static BigDecimal threeDigits(double value) {
+    return BigDecimal.valueOf(value).round(THREE_DIGITS).stripTrailingZeros();
   }
 
   /** Returns the decimal place of the error, within the three digits that are stored. */

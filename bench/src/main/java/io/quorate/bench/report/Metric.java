@@ -117,8 +117,8 @@ enum Metric {
       "dollarsPerMonthAt1000",
       "dollars / month at 1,000/s",
       Kind.EXACT_COST,
-      "Monthly cost at a sustained 1,000 commands per second.",
-      run -> CostModel.of(run).map(model -> model.perMonth(1000)).orElse(NaN)),
+      "Monthly cost at a sustained 1,000 commands per second, if the contender reached that rate.",
+      run -> CostModel.of(run).map(model -> model.perMonth(CostModel.PRICED_RATE)).orElse(NaN)),
   IDLE_COST(
       "dollarsPerIdleMonth",
       "dollars / month, idle",

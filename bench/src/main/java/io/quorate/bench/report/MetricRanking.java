@@ -4,7 +4,6 @@ package io.quorate.bench.report;
 
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /** Orders contenders by one metric, and determines which of them are tied. */
 final class MetricRanking {
@@ -20,8 +19,8 @@ final class MetricRanking {
   private static final double FALSE_WINNER_RATE = 0.05 / 3;
 
   /**
-   * The smallest ratio that makes a winner. All rounds share one JVM, whose compiled code can favor
-   * a contender by several percent.
+   * The smallest ratio between the mean of a winner and that of a loser. All rounds share one JVM,
+   * whose compiled code can favor a contender by several percent.
    */
   private static final double WINNING_RATIO_MIN = 1.1;
 
@@ -63,12 +62,27 @@ final class MetricRanking {
     return rows;
   }
 
-  /** Returns the rows that are not significantly worse than any other row, best first. */
+  /**
+   * Returns the best rows, best first. Neighbors with similar means form a tier, and win or lose
+   * together. The first tier with a row that is significantly worse than one of an earlier tier
+   * loses, and so do all later tiers. Thus noisy rounds cannot lift a row above a better one.
+   */
   List<ResultRow> topRanked() {
-    return IntStream.range(0, rows.size())
-        .filter(i -> rows.subList(0, i).stream().noneMatch(better -> beats(better, rows.get(i))))
-        .mapToObj(rows::get)
-        .toList();
+    List<ResultRow> earlierTiers = List.of();
+    for (int i = 1; i < rows.size(); i++) {
+      ResultRow row = rows.get(i);
+      if (!isSimilar(rows.get(i - 1).mean(metric), row.mean(metric))) {
+        earlierTiers = rows.subList(0, i);
+      }
+      if (earlierTiers.stream().anyMatch(better -> beats(better, row))) {
+        return earlierTiers;
+      }
+    }
+    return rows;
+  }
+
+  private boolean isSimilar(double a, double b) {
+    return a == b || (!metric.isExact() && Math.max(a, b) < WINNING_RATIO_MIN * Math.min(a, b));
   }
 
   /** Returns the best rows, or an empty list if all rows are tied. */
@@ -78,18 +92,17 @@ final class MetricRanking {
   }
 
   private boolean beats(ResultRow betterRow, ResultRow worseRow) {
+    if (metric.isExact()) {
+      return true;
+    }
     double better = betterRow.mean(metric);
     double worse = worseRow.mean(metric);
-    if (metric.isExact()) {
-      return better != worse;
-    }
     boolean mayCatchUp =
         worseRow.hasWarning(RunWarnings.COLD)
             && Math.max(better, worse) <= WARM_UP_GAIN_MAX * Math.min(better, worse);
     RelativeDifference difference = test(worseRow, betterRow);
     return !mayCatchUp
         && difference.isSignificant()
-        && Math.abs(difference.logRatio()) >= Math.log(WINNING_RATIO_MIN)
         && (difference.logRatio() > 0) == (metric.better == Metric.Direction.MORE);
   }
 

@@ -37,16 +37,24 @@ final class OverloadSection {
     }
     HtmlBuilder html = new HtmlBuilder().open("section", "id", "overload");
     html.textElement("h2", "Overload").open("div", "class", "pair");
-    HtmlReport.appendPlot(
-        html,
-        "offered-successes",
-        "Successes by offered load",
-        "A group that handles overload stays near 1.");
-    HtmlReport.appendPlot(
-        html,
-        "offered-latency",
-        "Latency by offered load",
-        "p99 of the successful commands, including the time in queues.");
+    var plots = new Plots(results);
+    Plot successes =
+        plots.byOfferedLoad(
+            "offered-successes",
+            "Successes by offered load",
+            "A group that handles overload stays near 1.",
+            Plot.Axis.linear("successful / capacity"),
+            "×",
+            BurstResult::successful);
+    Plot latency =
+        plots.byOfferedLoad(
+            "offered-latency",
+            "Latency by offered load",
+            "p99 of the successful commands, including the time in queues.",
+            Plot.Axis.logarithmic("latency p99, ms"),
+            " ms",
+            BurstResult::p99Millis);
+    html.raw(successes.html()).raw(latency.html());
     html.close()
         .raw(table(results).html("", ""))
         .textElement("p", String.join(" ", notes(results)), "class", "note");

@@ -40,14 +40,17 @@ final class RecommendationGenerator {
                   FailureTolerance.failureDomain(results),
                   ReportNumberFormatter.joinWithOr(ResultRow.names(quorums))));
     }
-    results.faults().ifPresent(each -> sentences.addAll(each.recommend(ResultRow.names(quorums))));
+    results
+        .faults()
+        .flatMap(each -> each.recommend(ResultRow.names(quorums)))
+        .ifPresent(sentences::add);
     if (!buckets.isEmpty()) {
       sentences.add(
           "To run on a single machine or without persistent disks, choose "
               + ReportNumberFormatter.joinWithOr(ResultRow.names(buckets))
-              + ".");
+              + "."
+              + FailureTolerance.caveat(results, rows).map(" "::concat).orElse(""));
     }
-    FailureTolerance.caveat(results, rows).ifPresent(sentences::add);
     return sentences;
   }
 

@@ -10,6 +10,7 @@ import io.quorate.bench.compare.ContenderRegistry;
 import io.quorate.bench.compare.HistoryValidationResult;
 import io.quorate.bench.compare.RunResult;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -126,6 +127,31 @@ record ResultRow(
   /** Returns this row's values of a metric, in the order of the rounds. */
   double[] samples(Results results, Metric metric) {
     return ResultRun.samples(runs.stream().map(results.runs()::get).toList(), metric);
+  }
+
+  /** Formats a metric that this row {@link #has}. All tables and findings use this text. */
+  MeanEstimate.Text format(Results results, Metric metric) {
+    return metric.estimate(figure(metric)).format(metric.unit, samples(results, metric));
+  }
+
+  /** Formats the throughput relative to that of the first contender. */
+  MeanEstimate.Text formatRatio(Results results) {
+    if (ratio == null) {
+      return new MeanEstimate.Text("-", "");
+    }
+    Metric metric = Metric.PER_SECOND.steady(results);
+    double[] first = results.rowsAt(point).getFirst().samples(results, metric);
+    double[] own = samples(results, metric);
+    double[] ratios = new double[Math.min(first.length, own.length)];
+    Arrays.setAll(ratios, i -> own[i] / first[i]);
+    return MeanEstimate.stored(ratio.mean(), ratio.error()).format("", ratios);
+  }
+
+  ResultRow without(Metric metric) {
+    Map<String, Statistics> rest = new LinkedHashMap<>(figures);
+    rest.remove(metric.key);
+    return new ResultRow(
+        point, contender, runs, shown, durability, rest, remarks, history, everySetting, ratio);
   }
 
   /** Returns true for the echo, which is neither checked, priced nor ranked. */

@@ -84,13 +84,12 @@ public record Results(
     List<ResultRun> runs = measured.stream().map(run -> ResultRun.of(run, inMemory)).toList();
     List<ResultRow> table = ResultRow.aggregate(runs, measured);
     List<String> points = sweep.points().stream().map(CompareOptions::point).toList();
-    Results results =
-        new Results(
+    return new Results(
             FORMAT,
             created.truncatedTo(ChronoUnit.SECONDS).toString(),
             runs.stream().allMatch(run -> run.history().passed()),
-            new ArrayList<>(),
-            new ArrayList<>(),
+            List.of(),
+            List.of(),
             ResultOptions.of(sweep),
             sweep.isNone() ? null : new Sweep(sweep.option(), points),
             HostInfo.current(),
@@ -101,11 +100,55 @@ public record Results(
             CostCurves.of(table, measured),
             runs,
             arguments,
-            matrix);
-    // These two are derived from the other fields.
+            matrix)
+        .withConclusions();
+  }
+
+  /**
+   * Derives the findings, the notes and the range of the prices from the measurements. A saved file
+   * needs this too, because the rules of another release could contradict the tables.
+   */
+  Results withConclusions() {
+    Results results =
+        new Results(
+            format,
+            made,
+            good,
+            new ArrayList<>(),
+            new ArrayList<>(),
+            options,
+            sweep,
+            machine,
+            disk,
+            versions,
+            figures,
+            table.stream()
+                .map(row -> reachesPricedRate(row) ? row : row.without(Metric.MONTHLY_COST))
+                .toList(),
+            costs.upTo(this::highestCommandRate),
+            runs,
+            arguments,
+            faultMatrix);
     results.findings.addAll(WinnerSelector.findings(results));
     results.notes.addAll(ReportNotes.all(results));
     return results;
+  }
+
+  boolean reachesPricedRate(ResultRow row) {
+    return commandRate(row) >= CostModel.PRICED_RATE;
+  }
+
+  private double highestCommandRate(String contender) {
+    return table.stream()
+        .filter(row -> row.contender().equals(contender))
+        .mapToDouble(this::commandRate)
+        .max()
+        .orElse(0);
+  }
+
+  /** Excludes reads, because prices are for commands. */
+  private double commandRate(ResultRow row) {
+    return row.mean(Metric.PER_SECOND.steady(this)) * (100 - options.readPercent()) / 100;
   }
 
   boolean isSweep() {

@@ -33,14 +33,15 @@ public record SavedResults(Path file, Results results) {
    */
   public static SavedResults read(Path path) {
     Path file = Files.isDirectory(path) ? path.resolve("results.json") : path;
-    Results results = parse(file);
+    Results saved = parse(file);
     try {
+      Results results = saved.withConclusions();
       // Rendering follows the references between the fields, such as the indexes of runs.
       var _ = ComparisonReport.of(results, null);
+      return new SavedResults(file, results);
     } catch (RuntimeException e) {
       throw new IllegalArgumentException(file + " has inconsistent fields" + HINT, e);
     }
-    return new SavedResults(file, results);
   }
 
   private static Results parse(Path file) {

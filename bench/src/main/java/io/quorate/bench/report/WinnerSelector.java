@@ -149,15 +149,13 @@ final class WinnerSelector {
     List<String> leaders = ResultRow.names(ranking.topRanked());
     String values =
         ranking.rows().stream()
-            .map(row ->
-                row.contender() + " " + metric.estimate(row.figure(metric)).format(metric.unit))
+            .map(row -> row.contender() + " " + row.format(results, metric).joined())
             .collect(Collectors.joining("; "));
     List<String> warnings = new ArrayList<>();
     if (leaders.size() > 1 && !metric.isExact()) {
       warnings.add(
-          "These runs show no clear difference between "
-              + ReportNumberFormatter.joinWithAnd(leaders)
-              + ".");
+          ReportNumberFormatter.joinWithAnd(leaders)
+              + " are tied, because a winner needs a lead of 10% that holds across the rounds.");
     }
     FailureTolerance.caveat(results, results.rowsAt(at)).ifPresent(warnings::add);
     ResultRow best = ranking.rows().getFirst();
@@ -185,7 +183,8 @@ final class WinnerSelector {
     Set<String> contenders = new LinkedHashSet<>();
     Map<List<Double>, String> byBreakEven = new LinkedHashMap<>();
     for (CostCurves.Crossover crossover : results.costs().crossovers()) {
-      if (crossover.machines() == 1) {
+      ResultRow cheaper = results.row(point, crossover.cheaperWhenIdle());
+      if (crossover.machines() == 1 && cheaper != null && cheaper.history().passed()) {
         contenders.add(crossover.cheaperWhenIdle());
         byBreakEven.putIfAbsent(crossover.atPerSecond(), crossover.text());
       }

@@ -115,9 +115,8 @@ final class ComparisonReportTest {
           .isCloseTo(
               mean, within(Math.max(mean / 20, Objects.requireNonNullElse(of.error(), 0.0))));
 
-      assertThat(cell.group(4)).isEqualTo(metric.estimate(of).formatMean(metric.unit));
-      assertThat(Objects.toString(cell.group(5), ""))
-          .isEqualTo(metric.estimate(of).formatInterval());
+      assertThat(new MeanEstimate.Text(cell.group(4), Objects.toString(cell.group(5), "")))
+          .isEqualTo(row.format(data, metric));
     }
     assertThat(cells).isGreaterThan(cellsMin);
     assertThat(extractEmbeddedJson(report.page()))
@@ -333,10 +332,10 @@ final class ComparisonReportTest {
 
     assertThat(report.table())
         .containsPattern("callers +raft +vsr +s3\n")
-        .containsPattern("\n1: commands/s before the fault +22,000 ±5,000 ")
+        .containsPattern("\n1: commands/s before the fault +22,400 \\(22,000 to 22,800\\) ")
         .containsPattern("\n1: latency p50 .* ms")
-        .containsPattern("\n64: commands/s before the fault +22,000 ");
-    assertThat(report.page()).contains("id=\"load-latency\"").contains("id=\"load-cost\"");
+        .containsPattern("\n64: commands/s before the fault +22,500 ");
+    assertThat(report.page()).contains("data-plot=\"load-latency\"", "data-plot=\"load-cost\"");
   }
 
   private Path writeBaseline(ComparisonReport report) throws IOException {
@@ -360,7 +359,12 @@ final class ComparisonReportTest {
             "Warning: The object store had no latency")
         .doesNotContain("loopback", "in memory");
     assertThat(report.page())
-        .containsSubsequence("id=\"summary\"", "a sample (", "id=\"timeline\"", "id=\"findings\"");
+        .containsSubsequence(
+            "<h2>Recommendation</h2>",
+            "id=\"summary\"",
+            "a sample (",
+            "data-plot=\"timeline\"",
+            "id=\"findings\"");
     assertThat(new SampleRuns().add("raft", 6_000).report().advice())
         .contains("checked 60,000 calls");
   }
@@ -468,9 +472,39 @@ final class ComparisonReportTest {
 
     assertThat(samples.add("raft", 9_000).add("paxos", 9_000).report().text(false))
         .contains(
-            "Among raft and paxos, choose paxos",
-            "In the simulated constrained-election, raft pauses for",
+            "To avoid the longer pauses in the simulated constrained-election (raft), choose"
+                + " paxos.",
             "A measured election takes longer")
         .doesNotContain("\nnone ");
+    assertThat(samples.report().page())
+        .contains(
+            "<span class=\"pause\">500 ms or more", "<span class=\"outage\">5,000 ms or more");
+  }
+
+  @Test
+  void rateThatWasNotReachedHasNoPrice() {
+    ComparisonReport report = samples.add("raft", 30_000).add("s3", 500).report();
+
+    assertThat(report.summary()).containsPattern("month at 1,000/s +\\$212 +not reached\n");
+    assertThat(report.page()).contains(">30,000/s</th>").doesNotContain(">100,000/s</th>");
+  }
+
+  @Test
+  void readsDoNotCountAsAPricedRate() {
+    samples.options.readPercent = 100;
+
+    assertThat(samples.add("raft", 30_000).report().page())
+        .doesNotContain("data-plot=\"months\"", "<th scope=\"row\">dollars / month at 1,000/s");
+  }
+
+  @Test
+  void conclusionsOfASavedFileAreDerivedAgain() throws IOException {
+    ComparisonReport original = swept().report();
+    ObjectNode json = (ObjectNode) ResultsJson.MAPPER.readTree(original.json());
+    json.withObject("/findings/0").putArray("contenders").add("another rule's winner");
+    json.withArray("/costs/perMonth/0/dollars").add(1_000).add(2_000);
+    Path file = Files.writeString(directory.resolve("old.json"), json.toString());
+
+    assertThat(ComparisonReport.of(SavedResults.read(file).results(), null)).isEqualTo(original);
   }
 }

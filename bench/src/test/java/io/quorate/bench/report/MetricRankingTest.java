@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class MetricRankingTest {
   private final SampleRuns samples = new SampleRuns();
@@ -158,14 +159,43 @@ final class MetricRankingTest {
         "38283 | 4321 | 38,000 ±4,000",
         "1.0234 | 0.047 | 1.02 ±0.05",
         "1.0234 | 0.124 | 1.02 ±0.12",
-        "19.6 | 40.3 | 20 (2.5–150)",
-        "38283 | 29604 | 38,000 (18,000–80,000)",
         "38283 | Infinity | 38,000",
         "11432 | Infinity | 11,400",
         "0 | 0 | 0"
       })
   void showsOnlyTheDigitsThatTheErrorSupports(double mean, double error, String shown) {
-    assertThat(new MeanEstimate(mean, error).format("")).isEqualTo(shown);
+    assertThat(new MeanEstimate(mean, error).format("", 1, 2, 3).joined()).isEqualTo(shown);
+  }
+
+  @Test
+  void showsTheRoundsIfTheyAreTooFewOrTooDifferentForAnInterval() {
+    assertThat(format(2_600, 9_400)).isEqualTo("6,000 ms (2,600 to 9,400)");
+    assertThat(format(101, 100)).isEqualTo("101 ms (100 to 101)");
+    assertThat(format(70, 22, 90, 82)).isEqualTo("66 ms (22 to 90)");
+    assertThat(format(0, 0, 3)).isEqualTo("1 ms (0 to 3)");
+  }
+
+  private static String format(double... rounds) {
+    return MeanEstimate.of(rounds).format("ms", rounds).joined();
+  }
+
+  /** Raft's one fast round hides its difference from VSR, but it is no better than Paxos. */
+  @ParameterizedTest
+  @ValueSource(longs = {70, 74, 200})
+  void noiseDoesNotLiftAContenderAboveAnEqualOrBetterOne(long raftMillis) {
+    samples.options.repeat = 6;
+    addGaps("raft", 22, 74, 75, 76, 75, raftMillis);
+    addGaps("vsr", 30, 25, 35, 28, 32, 30);
+    addGaps("paxos", 66, 60, 72, 63, 69, 66);
+
+    assertThat(renderReport()).contains("For fast failover after kill-leader, choose vsr.");
+  }
+
+  private void addGaps(String contender, long... millis) {
+    for (long each : millis) {
+      samples.gapNanos = each * 1_000_000;
+      samples.add(contender, 30_000);
+    }
   }
 
   @ParameterizedTest

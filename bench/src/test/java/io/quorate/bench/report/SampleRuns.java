@@ -2,6 +2,7 @@
 
 package io.quorate.bench.report;
 
+import io.quorate.bench.compare.BurstResult;
 import io.quorate.bench.compare.CallStatistics;
 import io.quorate.bench.compare.CompareOptions;
 import io.quorate.bench.compare.ContenderDescription;
@@ -51,6 +52,8 @@ final class SampleRuns {
   DiskProfile disk = new DiskProfile("/data", "ext4", "/dev/sda", false, 0.25, 0.9);
   List<String> arguments = List.of();
   FaultMatrix matrix;
+  long gapNanos = 250_123_456L;
+  List<BurstResult> bursts = List.of();
 
   SampleRuns() {
     options.warmup = Duration.ofSeconds(3);
@@ -91,8 +94,8 @@ final class SampleRuns {
 
   RunResult run(String contender, long perSecond) {
     Histogram latencies = new Histogram(3);
-    for (int i = 0; perSecond > 0 && i < 10_000; i++) {
-      latencies.recordValue(1_000_000_000L / perSecond * 64 + i * 977L);
+    for (int i = 0; perSecond > 0 && i < 10_000; i += 10) {
+      latencies.recordValueWithCount(1_000_000_000L / perSecond * 64 + i * 977L, 10);
     }
     long answered = perSecond * SECONDS;
     boolean s3 = contender.equals("s3");
@@ -119,7 +122,7 @@ final class SampleRuns {
         new ContenderDescription(
             s3 ? "fsync of the embedded store" : "fsync on a majority", "", settings),
         new CallStatistics(
-            nanos, answered, latencies, latencies, 3, 0, 0, 250_123_456L, timeline, answered, ""),
+            nanos, answered, latencies, latencies, 3, 0, 0, gapNanos, timeline, answered, ""),
         fault,
         counts(contender, answered),
         peer ? OptionalLong.empty() : OptionalLong.of(leaderChanges),
@@ -129,7 +132,7 @@ final class SampleRuns {
         contender.equals("raft") ? raftVerdict : GOOD,
         new ResourceUsage(usage, 0),
         /* warmedUp= */ true,
-        List.of());
+        bursts);
   }
 
   private static SortedMap<String, Long> counts(String contender, long answered) {
