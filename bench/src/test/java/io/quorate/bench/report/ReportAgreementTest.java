@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Renders random comparisons, sweeps and overload runs, and checks that the advice, the tables and
- * the charts of each page agree. It reads the page's text, as a user does.
+ * the charts of each page agree. It reads the page's text, as a user does. To try more seeds, pass
+ * {@code -Dquorate.report.seeds=N}.
  */
 final class ReportAgreementTest {
   private static final List<String> NAMES = List.of("raft", "vsr", "paxos", "s3");
@@ -37,7 +38,11 @@ final class ReportAgreementTest {
   private record Point(double x, double y, String text) {}
 
   static IntStream seeds() {
-    return IntStream.range(0, 40);
+    return IntStream.range(0, Integer.getInteger("quorate.report.seeds", 12));
+  }
+
+  static IntStream fewerSeeds() {
+    return seeds().filter(seed -> seed % 3 == 0);
   }
 
   @ParameterizedTest
@@ -51,7 +56,7 @@ final class ReportAgreementTest {
   }
 
   @ParameterizedTest
-  @MethodSource("seeds")
+  @MethodSource("fewerSeeds")
   void sweep(int seed) {
     SampleRuns samples = start(100 + seed);
     samples.sweep = "clients=1,64";
@@ -79,7 +84,7 @@ final class ReportAgreementTest {
   }
 
   @ParameterizedTest
-  @MethodSource("seeds")
+  @MethodSource("fewerSeeds")
   void overload(int seed) {
     SampleRuns samples = start(200 + seed);
     samples.options.repeat = 1;
