@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: A durable event log with a consumer that resumes after a restart.
+ * Internal: A durable log of records, built with protobuf, RocksDB and Guice.
  *
  * <p>Starting point: {@link io.quorate.samples.eventlog.EventLogMain}.
  */

@@ -81,9 +81,10 @@ final class ArchitectureRules {
 
   /** A3: Each third-party library is used only in its designated packages. */
   List<ArchRule> librariesAreConfined() {
+    String eventLog = root + ".samples.eventlog..";
     return List.of(
-        library("com.google.inject..", "..guice..", root + ".node.."),
-        library("jakarta.inject..", "..guice..", root + ".node.."),
+        library("com.google.inject..", "..guice..", root + ".node..", eventLog),
+        library("jakarta.inject..", "..guice..", root + ".node..", eventLog),
         library(
             "io.grpc..",
             root + ".grpc..",
@@ -93,6 +94,7 @@ final class ArchitectureRules {
         library(
             "com.google.protobuf..",
             "..codec..",
+            eventLog,
             root + ".grpc..",
             root + ".samples.kv.grpc",
             root + ".coordination.grpc",
