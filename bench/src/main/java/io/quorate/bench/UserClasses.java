@@ -5,6 +5,7 @@ package io.quorate.bench;
 import java.io.File;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Modifier;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -31,13 +32,25 @@ public final class UserClasses {
 
   /** Loads a class, and returns a factory that calls its public no-argument constructor. */
   public static <T> Supplier<T> factory(String option, String name, Class<T> type, String jars) {
+    for (Constructor<?> constructor : constructors(option, name, type, jars)) {
+      if (constructor.getParameterCount() == 0) {
+        return () -> type.cast(instantiate(option, constructor));
+      }
+    }
+    throw new IllegalArgumentException(
+        option + ": " + name + " must be public and have a public no-argument constructor");
+  }
+
+  /** Loads a class, and returns its public constructors, or none if the class is not public. */
+  static List<Constructor<?>> constructors(String option, String name, Class<?> type, String jars) {
     String subject = option + ": " + name;
-    Constructor<? extends T> constructor;
     try {
-      constructor =
+      Class<?> loaded =
           Class.forName(name, true, LOADERS.computeIfAbsent(jars, UserClasses::createLoader))
-              .asSubclass(type)
-              .getConstructor();
+              .asSubclass(type);
+      return Modifier.isPublic(loaded.getModifiers())
+          ? List.of(loaded.getConstructors())
+          : List.of();
     } catch (ClassNotFoundException e) {
       throw new IllegalArgumentException(
           "%s: cannot find class %s%s. Use the fully qualified name, such as example.Accounts"
@@ -46,26 +59,20 @@ public final class UserClasses {
           e);
     } catch (ClassCastException e) {
       throw new IllegalArgumentException(subject + " does not implement " + type.getName(), e);
-    } catch (NoSuchMethodException e) {
-      throw notPublic(subject, e);
     } catch (LinkageError e) {
       throw new IllegalArgumentException(
           subject + " cannot be loaded; a dependency may be missing from --jars: " + e, e);
     }
-    return () -> {
-      try {
-        return constructor.newInstance();
-      } catch (InvocationTargetException e) {
-        throw new IllegalArgumentException(subject + " cannot be instantiated: " + e.getCause(), e);
-      } catch (ReflectiveOperationException e) {
-        throw notPublic(subject, e);
-      }
-    };
   }
 
-  private static IllegalArgumentException notPublic(String subject, Exception cause) {
-    return new IllegalArgumentException(
-        subject + " must be public and have a public no-argument constructor", cause);
+  static Object instantiate(String option, Constructor<?> constructor, Object... arguments) {
+    try {
+      return constructor.newInstance(arguments);
+    } catch (ReflectiveOperationException e) {
+      Throwable cause = e instanceof InvocationTargetException ? e.getCause() : e;
+      throw new IllegalArgumentException(
+          option + ": " + constructor.getName() + " cannot be instantiated: " + cause, e);
+    }
   }
 
   /** A directory also adds the jars in it. */

@@ -2,8 +2,9 @@
 
 package io.quorate.bench.compare;
 
-import io.quorate.api.statemachine.StateMachine;
 import io.quorate.bench.UserClasses;
+import io.quorate.bench.UserMachines;
+import io.quorate.node.QuorateConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -39,7 +40,7 @@ public record CustomWorkloadSpec(
    * @throws IllegalArgumentException if a class is missing or has the wrong type
    */
   public CustomWorkloadSpec {
-    var _ = UserClasses.factory("--machine", machineClass, StateMachine.class, jars);
+    var _ = UserMachines.load(machineClass, jars);
     var _ = UserClasses.factory("--commands", commandsClass, Function.class, jars);
     if (!setupClass.isEmpty()) {
       var _ = UserClasses.factory("--setup", setupClass, Iterable.class, jars);
@@ -90,8 +91,8 @@ public record CustomWorkloadSpec(
     }
   }
 
-  StateMachine newMachine() {
-    return create("--machine", machineClass, StateMachine.class);
+  UserMachines.Instance newMachine(QuorateConfig replica) {
+    return orFailRun(() -> UserMachines.load(machineClass, jars).create(replica));
   }
 
   Supplier<byte[]> commands(RandomGenerator random) {
@@ -116,8 +117,12 @@ public record CustomWorkloadSpec(
   }
 
   private <T> T create(String option, String name, Class<T> type) {
+    return orFailRun(() -> UserClasses.factory(option, name, type, jars).get());
+  }
+
+  private static <T> T orFailRun(Supplier<T> creation) {
     try {
-      return UserClasses.factory(option, name, type, jars).get();
+      return creation.get();
     } catch (IllegalArgumentException e) {
       throw new RunFailedException(String.valueOf(e.getMessage()), e);
     }

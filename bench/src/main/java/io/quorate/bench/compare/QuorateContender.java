@@ -8,6 +8,7 @@ import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
 import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.bench.UserMachines;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** A Quorate backend, configured and accessed through the public API. */
 final class QuorateContender implements Contender {
@@ -95,18 +97,26 @@ final class QuorateContender implements Contender {
     StallableDisk disk = new StallableDisk();
     CustomWorkloadSpec custom = setup.customMachine();
     QuorateConfig config = setup.replicaConfig(node, setup.dialPorts().get(node - 1));
-    StateMachine machine = custom == null ? setup.machine() : custom.newMachine();
-    // The wrappers implement interfaces that differ between builds.
-    return new LocalReplica(
-        setup.mode().otherBuild().isEmpty()
-            ? QuorateNode.start(
-                config,
-                machine,
-                disk::wrap,
-                network -> setup.isProxied() ? ProxiedNetwork.wrap(network) : network)
-            : QuorateNode.start(config, machine),
-        disk,
-        custom != null);
+    UserMachines.Instance user = custom == null ? null : custom.newMachine(config);
+    StateMachine machine = user == null ? setup.machine() : user.machine();
+    try {
+      // The wrappers implement interfaces that differ between builds.
+      return new LocalReplica(
+          setup.mode().otherBuild().isEmpty()
+              ? QuorateNode.start(
+                  config,
+                  machine,
+                  disk::wrap,
+                  network -> setup.isProxied() ? ProxiedNetwork.wrap(network) : network)
+              : QuorateNode.start(config, machine),
+          disk,
+          user);
+    } catch (RuntimeException e) {
+      if (user != null) {
+        user.close();
+      }
+      throw e;
+    }
   }
 
   @Override
@@ -129,12 +139,13 @@ final class QuorateContender implements Contender {
     return BenchmarkStateMachine.encode(receipt.index());
   }
 
-  private record LocalReplica(QuorateNode node, StallableDisk disk, boolean customMachine)
+  private record LocalReplica(
+      QuorateNode node, StallableDisk disk, UserMachines.@Nullable Instance user)
       implements Replica {
     /** Fails early if a user's state machine hangs or is not deterministic. */
     @Override
     public void check() {
-      String reason = customMachine ? node.status().suspension().orElse(null) : null;
+      String reason = user != null ? node.status().suspension().orElse(null) : null;
       if (reason != null) {
         throw new RunFailedException("a replica is suspended: " + reason);
       }
@@ -161,7 +172,10 @@ final class QuorateContender implements Contender {
     @Override
     public CompletableFuture<Void> abort() {
       node.abort();
-      return CompletableFuture.completedFuture(null);
+      // Another thread closes the machine, so that a slow or hung close() cannot delay the run.
+      return user == null
+          ? CompletableFuture.completedFuture(null)
+          : CompletableFuture.runAsync(user::close, Thread.ofPlatform().daemon()::start);
     }
 
     @Override

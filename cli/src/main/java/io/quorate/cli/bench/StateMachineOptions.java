@@ -13,7 +13,9 @@ final class StateMachineOptions {
       names = "--machine",
       defaultValue = "",
       paramLabel = "CLASS",
-      description = "Class name of a custom state machine to benchmark. Requires --commands.")
+      description =
+          "Class name of a custom state machine to benchmark. Requires --commands. Its"
+              + " constructor may take a Path: a new directory for each replica.")
   private String machine;
 
   @Option(

@@ -4,7 +4,9 @@ package io.quorate.cli.recovery;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.bench.UserMachines;
 import io.quorate.cli.serve.MachineOptions;
+import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.ConfigFileOptions;
 import io.quorate.cli.support.ConfirmationPrompt;
@@ -75,7 +77,9 @@ public final class RebuildCommand extends Subcommand {
     try (LogRebuilder rebuilder = new LogRebuilder(config.file(), config.overrides(), prefix)) {
       RebuildPlan plan = rebuilder.plan(directories, backups, wanted);
       print(plan, rebuilder.unreadMembers(), out);
-      rebuilder.prepare(plan, () -> loadMachine(out));
+      try (UserMachines machines = machine.load()) {
+        rebuilder.prepare(plan, () -> createMachine(machines, out));
+      }
       if (dryRun) {
         return 0;
       }
@@ -102,9 +106,8 @@ public final class RebuildCommand extends Subcommand {
     return groupId == null ? GroupIdentity.UNKNOWN : GroupIdentity.parse(groupId);
   }
 
-  private StateMachine loadMachine(PrintWriter out) {
-    StateMachine loaded = machine.factory().get();
-
+  private static StateMachine createMachine(UserMachines machines, PrintWriter out) {
+    StateMachine loaded = ArgumentUtils.parse("", machines::createTemporary);
     out.println("applying the entries with the state machine " + loaded.name());
     return loaded;
   }

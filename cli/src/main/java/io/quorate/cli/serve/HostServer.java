@@ -140,6 +140,7 @@ final class HostServer {
     int status = 0;
     try {
       context.host().close();
+      context.machines().close();
       context.out().println(node + " has stopped");
     } catch (RuntimeException e) {
       context.err().println("quorate: " + node + ": " + ErrorHandler.describe(e));

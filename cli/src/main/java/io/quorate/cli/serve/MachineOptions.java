@@ -2,13 +2,11 @@
 
 package io.quorate.cli.serve;
 
-import io.quorate.api.statemachine.StateMachine;
-import io.quorate.bench.UserClasses;
+import io.quorate.bench.UserMachines;
 import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
 import io.quorate.coordination.CoordinationStateMachine;
 import io.quorate.samples.kv.KvStateMachine;
-import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
 /** Options that select the state machine of a command. */
@@ -20,7 +18,9 @@ public final class MachineOptions {
       paramLabel = "<class>",
       description =
           "The state machine class to run instead of the key-value store, or 'coordination' for"
-              + " locks, elections, counters and maps.")
+              + " locks, elections, counters and maps. Its constructor may take a Path: the"
+              + " directory <data-dir>/<group>+state/<node> in 'serve', and otherwise a temporary"
+              + " one. It is closed at the end if it is AutoCloseable.")
   private String machine = BUILT_IN;
 
   @Option(
@@ -41,23 +41,20 @@ public final class MachineOptions {
     return machine.equals(BUILT_IN);
   }
 
-  /** Returns a factory whose instances share one class loader. */
-  public Supplier<StateMachine> factory() {
+  /** Loads the selected class. */
+  public UserMachines load() {
     if (isBuiltIn() && !jars.isEmpty()) {
       throw CommandException.usageError(
           "--jars requires --machine with your state machine's class");
     }
-    return factory(machine, jars);
+    return load(machine, jars);
   }
 
   /**
    * Loads a state machine by its fully qualified class name, or by the name {@code coordination}.
    */
-  static Supplier<StateMachine> factory(String name, String jars) {
+  static UserMachines load(String name, String jars) {
     String type = name.equals("coordination") ? CoordinationStateMachine.class.getName() : name;
-    Supplier<StateMachine> factory =
-        ArgumentUtils.parse(
-            "", () -> UserClasses.factory("--machine", type, StateMachine.class, jars));
-    return () -> ArgumentUtils.parse("", factory);
+    return ArgumentUtils.parse("", () -> UserMachines.load(type, jars));
   }
 }

@@ -2,7 +2,8 @@
 
 package io.quorate.cli.serve;
 
-import io.quorate.api.statemachine.StateMachine;
+import io.quorate.bench.UserMachines;
+import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.Subcommand;
@@ -10,6 +11,7 @@ import io.quorate.node.Replay;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -67,10 +69,15 @@ public final class ReplayCommand extends Subcommand {
     if (ignoreResults) {
       replay = replay.ignoringResults();
     }
-    if (oldJars != null || oldMachine != null) {
-      replay = replay.comparedWith(this::loadOldCode);
+    Replay.Report report;
+    try (UserMachines newCode = machine.load();
+        UserMachines oldCode =
+            oldJars == null && oldMachine == null ? null : withOldOptions(this::loadOldCode)) {
+      if (oldCode != null) {
+        replay = replay.comparedWith(() -> withOldOptions(oldCode::createTemporary));
+      }
+      report = replay.run(ArgumentUtils.parse("", newCode::createTemporary));
     }
-    Replay.Report report = replay.run(machine.factory().get());
     PrintWriter out = out();
     if (machine.isBuiltIn() && report.difference().isPresent()) {
       out.println("ran the built-in key-value store. To run your own code, pass --machine");
@@ -84,13 +91,17 @@ public final class ReplayCommand extends Subcommand {
     return report.difference().isPresent() ? 1 : 0;
   }
 
-  private StateMachine loadOldCode() {
+  private UserMachines loadOldCode() {
+    return MachineOptions.load(
+        oldMachine == null ? machine.machine() : oldMachine,
+        oldJars == null ? machine.jars() : oldJars);
+  }
+
+  /** Runs a step, and names the options of the deployed code in its error. */
+  private static <T> T withOldOptions(Supplier<T> step) {
     try {
-      return MachineOptions.factory(
-              oldMachine == null ? machine.machine() : oldMachine,
-              oldJars == null ? machine.jars() : oldJars)
-          .get();
-    } catch (CommandException e) {
+      return step.get();
+    } catch (CommandException | IllegalArgumentException e) {
       throw CommandException.usageError(
           String.valueOf(e.getMessage()).replaceAll("--(jars|machine)", "--old-$1"));
     }

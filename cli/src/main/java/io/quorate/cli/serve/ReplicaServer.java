@@ -3,7 +3,8 @@
 package io.quorate.cli.serve;
 
 import io.quorate.api.Role;
-import io.quorate.api.statemachine.StateMachine;
+import io.quorate.bench.UserMachines;
+import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.ErrorHandler;
 import io.quorate.core.port.ReplicaReport;
@@ -31,7 +32,15 @@ final class ReplicaServer {
   private final PrintWriter out;
   private final PrintWriter err;
   private final CountDownLatch stopping = new CountDownLatch(1);
-  private volatile @Nullable QuorateNode started;
+  private volatile @Nullable Started started;
+
+  private record Started(QuorateNode replica, UserMachines.Instance machine) {
+    void close() {
+      try (machine) {
+        replica.close();
+      }
+    }
+  }
 
   /** Whether the command returns its own exit status, which the shutdown hook must keep. */
   private volatile boolean ended;
@@ -43,20 +52,21 @@ final class ReplicaServer {
   }
 
   int run(
-      Supplier<StateMachine> machine, LogLevelReloader log, @Nullable MonitoringServer monitoring)
+      Supplier<UserMachines> machines, LogLevelReloader log, @Nullable MonitoringServer monitoring)
       throws InterruptedException {
     Thread hook = new Thread(this::shutDown, "quorate-stop");
     Runtime.getRuntime().addShutdownHook(hook);
-    QuorateNode replica;
+    Started running;
     try {
-      replica = QuorateNode.start(config, machine.get());
-      started = replica;
+      running = start(machines.get());
+      started = running;
     } catch (StartException e) {
       // A service manager restarts the replica after status 1, but not after status 2.
       throw e.isRetryable() ? CommandException.failed(String.valueOf(e.getMessage())) : e;
     } finally {
       ended = started == null;
     }
+    QuorateNode replica = running.replica();
     if (monitoring != null) {
       monitoring.attach(replica, () -> stopping.getCount() == 0);
     }
@@ -65,6 +75,7 @@ final class ReplicaServer {
       out.println(ReplicaMessages.removedLine(replica));
       ended = true;
       replica.close();
+      running.machine().delete();
       return 0;
     }
     if (fault != null) {
@@ -73,6 +84,16 @@ final class ReplicaServer {
     }
     hook.join();
     return 0;
+  }
+
+  private Started start(UserMachines machines) {
+    UserMachines.Instance machine = ArgumentUtils.parse("", () -> machines.create(config));
+    try {
+      return new Started(QuorateNode.start(config, machine.machine()), machine);
+    } catch (RuntimeException e) {
+      machine.close();
+      throw e;
+    }
   }
 
   /**
@@ -120,7 +141,7 @@ final class ReplicaServer {
    * The shutdown hook. Drains the replica, then exits with status 0 instead of the signal's status.
    */
   private void shutDown() {
-    QuorateNode replica = started;
+    Started replica = started;
     stopping.countDown();
     try {
       if (replica != null) { // If the replica is still starting, exit without draining it.

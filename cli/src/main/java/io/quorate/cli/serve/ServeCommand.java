@@ -117,8 +117,7 @@ public final class ServeCommand extends Subcommand {
     }
     try (MonitoringServer monitoring =
         effective.serve().http().map(MonitoringServer::open).orElse(null)) {
-      return new ReplicaServer(effective, out(), err())
-          .run(() -> machine.factory().get(), log, monitoring);
+      return new ReplicaServer(effective, out(), err()).run(machine::load, log, monitoring);
     }
   }
 
@@ -151,7 +150,7 @@ public final class ServeCommand extends Subcommand {
               new QuorateHost(),
               new ConcurrentHashMap<>(),
               files,
-              machine.factory(),
+              machine.load(),
               settings,
               monitoring,
               out(),

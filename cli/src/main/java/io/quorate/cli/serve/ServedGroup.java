@@ -3,7 +3,8 @@
 package io.quorate.cli.serve;
 
 import io.quorate.api.GroupId;
-import io.quorate.api.statemachine.StateMachine;
+import io.quorate.bench.UserMachines;
+import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.ErrorHandler;
 import io.quorate.core.protocol.StopReason.Action;
@@ -18,7 +19,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +37,7 @@ final class ServedGroup {
       QuorateHost host,
       Map<GroupId, Path> files,
       GroupFiles directory,
-      Supplier<StateMachine> stateMachines,
+      UserMachines machines,
       ServeSettings settings,
       @Nullable MonitoringServer monitoring,
       PrintWriter out,
@@ -77,6 +77,7 @@ final class ServedGroup {
   private CompletableFuture<String> halt = new CompletableFuture<>();
   private @Nullable GroupId group;
   private volatile @Nullable QuorateNode node;
+  private UserMachines.@Nullable Instance machine;
   private @Nullable ReplicaMetrics metrics;
   private long modifiedMillis;
   private long startedNanos;
@@ -136,7 +137,7 @@ final class ServedGroup {
   }
 
   private void start() {
-    release();
+    release(/* deleteState= */ false);
     modifiedMillis = file.toFile().lastModified();
     startedNanos = System.nanoTime();
     warned = false;
@@ -160,7 +161,14 @@ final class ServedGroup {
           "'http' and 'logging' are taken from the first file, and differ here. Use the same values"
               + " in all files");
     }
-    QuorateNode started = context.host().start(config, context.stateMachines().get());
+    machine = ArgumentUtils.parse("", () -> context.machines().create(config));
+    QuorateNode started;
+    try {
+      started = context.host().start(config, machine.machine());
+    } catch (RuntimeException e) {
+      closeMachine(/* delete= */ false);
+      throw e;
+    }
     node = started;
     halt = new CompletableFuture<>();
     started.onHalt(halt::complete);
@@ -174,6 +182,7 @@ final class ServedGroup {
     node = null;
     modifiedMillis = file.toFile().lastModified();
     context.host().stopAsFailed(halted.config().group(), reason);
+    closeMachine(/* delete= */ false);
     fail(CommandException.failed(reason));
   }
 
@@ -191,12 +200,12 @@ final class ServedGroup {
 
   private void stop(State next, String message) {
     modifiedMillis = file.toFile().lastModified();
-    release();
+    release(/* deleteState= */ next == State.REMOVED);
     state = next;
     context.out().println(message);
   }
 
-  private void release() {
+  private void release(boolean deleteState) {
     node = null;
     if (metrics != null) {
       metrics.close();
@@ -204,8 +213,19 @@ final class ServedGroup {
     }
     if (group != null) {
       context.host().stop(group);
+      closeMachine(deleteState);
       context.files().remove(group);
       group = null;
+    }
+  }
+
+  private void closeMachine(boolean delete) {
+    UserMachines.Instance stopped = machine;
+    machine = null;
+    if (stopped != null && delete) {
+      stopped.delete();
+    } else if (stopped != null) {
+      stopped.close();
     }
   }
 

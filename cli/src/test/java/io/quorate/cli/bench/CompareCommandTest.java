@@ -37,6 +37,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -104,6 +106,23 @@ public final class CompareCommandTest {
     }
   }
 
+  /** Records the directories of the instances that were opened and closed. */
+  public static final class OnDisk extends CommandCounter implements AutoCloseable {
+    static final Queue<Path> OPENED = new ConcurrentLinkedQueue<>();
+    static final Queue<Path> CLOSED = new ConcurrentLinkedQueue<>();
+    private final Path directory;
+
+    public OnDisk(Path directory) {
+      this.directory = directory;
+      OPENED.add(directory);
+    }
+
+    @Override
+    public void close() {
+      CLOSED.add(directory);
+    }
+  }
+
   private static class CommandCounter extends EchoStateMachine {
     private long commands;
 
@@ -160,6 +179,19 @@ public final class CompareCommandTest {
         .containsPattern("duplicates +not checked");
     assertThat(results().at("/options/payloadBytes").asInt()).isBetween(500, 550);
     assertThat(results().at("/runs/0/history/checked").asLong()).isPositive();
+  }
+
+  @Test
+  void givesEachMachineADirectoryAndClosesIt() {
+    compare(
+        0,
+        "--backends raft --fault kill-leader --machine " + OnDisk.class.getName(),
+        "--commands",
+        Puts.class.getName());
+
+    assertThat(OnDisk.OPENED).hasSizeGreaterThanOrEqualTo(3).doesNotHaveDuplicates();
+    assertThat(OnDisk.CLOSED).containsExactlyInAnyOrderElementsOf(OnDisk.OPENED);
+    assertThat(OnDisk.OPENED).allSatisfy(each -> assertThat(each).doesNotExist());
   }
 
   @ParameterizedTest

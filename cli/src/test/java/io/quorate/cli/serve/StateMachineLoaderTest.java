@@ -52,7 +52,7 @@ final class StateMachineLoaderTest {
   }
 
   private static StateMachine load(String name, Object place) {
-    return MachineOptions.factory(name, place.toString()).get();
+    return MachineOptions.load(name, place.toString()).createTemporary();
   }
 
   @Test
@@ -74,7 +74,7 @@ final class StateMachineLoaderTest {
     assertThatThrownBy(() -> load("example.Plain", jars))
         .hasMessageContaining("example.Plain does not implement");
     assertThatThrownBy(() -> load("example.Closed", jars))
-        .hasMessageContaining("a public no-argument constructor");
+        .hasMessageContaining("a public constructor that takes no arguments");
     assertThatThrownBy(() -> load("example.Broken", jars))
         .hasMessageContainingAll("cannot be instantiated", "no licence");
   }

@@ -1,0 +1,168 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench;
+
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.disk.DataDirectory;
+import io.quorate.disk.files.DurableFiles;
+import io.quorate.node.QuorateConfig;
+import io.quorate.rocksdb.RocksStateMachine;
+import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates instances of the class given by {@code --machine}, and closes those that are {@link
+ * AutoCloseable}, or else their {@code RocksState}. The caller must stop a machine's node first.
+ * Thread-safe.
+ *
+ * <p>Errors are reported as in {@link UserClasses}.
+ */
+public final class UserMachines implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(UserMachines.class);
+  private static final String OPTION = "--machine";
+
+  private final Constructor<?> constructor;
+  private final Queue<Instance> open = new ConcurrentLinkedQueue<>();
+
+  private UserMachines(Constructor<?> constructor) {
+    this.constructor = constructor;
+  }
+
+  /**
+   * Loads a class whose constructor takes nothing, or a directory. If it has both, the first is
+   * used, because the path may then have another meaning.
+   */
+  public static UserMachines load(String name, String jars) {
+    Constructor<?> constructor =
+        UserClasses.constructors(OPTION, name, StateMachine.class, jars).stream()
+            .filter(each -> each.getParameterCount() == 0 || takesDirectory(each))
+            .min(Comparator.comparingInt(Constructor::getParameterCount))
+            .orElse(null);
+    if (constructor == null) {
+      throw new IllegalArgumentException(
+          OPTION
+              + ": "
+              + name
+              + " must be public and have a public constructor that takes no arguments, or only"
+              + " a Path for its directory");
+    }
+    return new UserMachines(constructor);
+  }
+
+  private static boolean takesDirectory(Constructor<?> constructor) {
+    return List.of(constructor.getParameterTypes()).equals(List.of(Path.class));
+  }
+
+  /**
+   * Creates the state machine of a replica. Its directory, {@code <data-dir>/<group>+state/<node>},
+   * is on the replica's volume and is kept for the next start. It is not below {@code <group>},
+   * where tools take every directory for a replica. No group has a plus sign in its name.
+   */
+  public Instance create(QuorateConfig replica) {
+    Path group = Objects.requireNonNull(replica.dataDirectory().getParent());
+    Path directory = group.resolveSibling(replica.group() + "+state");
+    return register(new Instance(directory.resolve(replica.node().value()), false));
+  }
+
+  /** Creates a state machine whose directory is deleted when it is closed. */
+  public StateMachine createTemporary() {
+    Path directory = TempDirectories.parent().resolve("quorate-state-" + UUID.randomUUID());
+    return register(new Instance(directory, true)).machine();
+  }
+
+  private Instance register(Instance instance) {
+    open.add(instance);
+    return instance;
+  }
+
+  /** Closes the instances that are still open. */
+  @Override
+  public void close() {
+    open.forEach(Instance::close);
+  }
+
+  /** One state machine, with its directory if it has one. */
+  public final class Instance implements AutoCloseable {
+    private final Path directory;
+    private final boolean temporary;
+    private final StateMachine machine;
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    private Instance(Path directory, boolean temporary) {
+      this.directory = directory;
+      this.temporary = temporary;
+      try {
+        this.machine = (StateMachine) UserClasses.instantiate(OPTION, constructor, arguments());
+      } catch (RuntimeException e) {
+        if (temporary) {
+          deleteDirectory();
+        }
+        throw e;
+      }
+    }
+
+    private Object[] arguments() {
+      if (!takesDirectory(constructor)) {
+        return new Object[0];
+      }
+      try {
+        DurableFiles.createDirectories(directory);
+        return new Object[] {directory};
+      } catch (IOException e) {
+        throw new IllegalArgumentException(
+            DataDirectory.toStorageFault(directory, "create it", e).getMessage(), e);
+      }
+    }
+
+    public StateMachine machine() {
+      return machine;
+    }
+
+    /** Closes the machine once. A failure is only logged, because the log has all the data. */
+    @Override
+    public void close() {
+      if (closed.getAndSet(true)) {
+        return;
+      }
+      open.remove(this);
+      try {
+        if (machine instanceof AutoCloseable closeable) {
+          closeable.close();
+        } else if (machine instanceof RocksStateMachine rocks) {
+          rocks.state().close();
+        }
+      } catch (Exception e) {
+        LOG.warn("cannot close the state machine {}", machine.name(), e);
+      }
+      if (temporary) {
+        deleteDirectory();
+      }
+    }
+
+    /** Closes the machine and deletes its directory. */
+    public void delete() {
+      close();
+      deleteDirectory();
+    }
+
+    private void deleteDirectory() {
+      try {
+        if (takesDirectory(constructor)) {
+          DurableFiles.delete(directory);
+        }
+      } catch (IOException e) {
+        LOG.warn("cannot delete {}, which is no longer needed: {}", directory, e.toString());
+      }
+    }
+  }
+}
