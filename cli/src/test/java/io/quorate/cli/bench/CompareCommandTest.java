@@ -123,7 +123,8 @@ public final class CompareCommandTest {
     }
   }
 
-  private static class CommandCounter extends EchoStateMachine {
+  /** Counts its commands. */
+  public static class CommandCounter extends EchoStateMachine {
     private long commands;
 
     @Override
