@@ -64,14 +64,18 @@ public final class UserMachines implements AutoCloseable {
   }
 
   /**
-   * Creates the state machine of a replica. Its directory, {@code <data-dir>/<group>+state/<node>},
-   * is on the replica's volume and is kept for the next start. It is not below {@code <group>},
-   * where tools take every directory for a replica. No group has a plus sign in its name.
+   * Returns {@code <data-dir>/<group>+state/<node>}, which is on the replica's volume. It is not
+   * below {@code <group>}, where tools take every directory for a replica. No group has a plus sign
+   * in its name.
    */
-  public Instance create(QuorateConfig replica) {
+  public static Path directoryOf(QuorateConfig replica) {
     Path group = Objects.requireNonNull(replica.dataDirectory().getParent());
-    Path directory = group.resolveSibling(replica.group() + "+state");
-    return register(new Instance(directory.resolve(replica.node().value()), false));
+    return group.resolveSibling(replica.group() + "+state").resolve(replica.node().value());
+  }
+
+  /** Creates the state machine of a replica. Its directory is kept for the next start. */
+  public Instance create(QuorateConfig replica) {
+    return register(new Instance(directoryOf(replica), false));
   }
 
   /** Creates a state machine whose directory is deleted when it is closed. */

@@ -245,6 +245,7 @@ final class BenchmarkSelection {
   private List<String> forkOptions() {
     List<String> flags = new ArrayList<>(commandLine.getJvmArgsPrepend().orElse(List.of()));
     flags.add(TempDirectories.forkOption());
+    flags.add("-Dquorate.log.default=OFF"); // Warnings would interrupt the progress of JMH.
     // Libraries use native code and Unsafe; without these flags each fork would warn about it.
     flags.add("--enable-native-access=ALL-UNNAMED");
     flags.add("--sun-misc-unsafe-memory-access=allow");

@@ -173,6 +173,19 @@ public final class UserMachinesTest {
         .allSatisfy(each -> assertThat(each).doesNotExist());
   }
 
+  @Test
+  void destroyDeletesTheDirectoryOfAStoppedReplica() {
+    try (UserMachines machines = load(OnDisk.class);
+        QuorateNode node = group.start("n1", machines.create(group.config("n1")).machine())) {
+      Await.value(node.log().submit(new byte[] {1}));
+    }
+    assertThat(state).exists();
+
+    CommandResult.on(group, "admin destroy --yes --node n1").assertSucceeds();
+
+    assertThat(state).doesNotExist();
+  }
+
   @Tag("full")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
