@@ -313,8 +313,9 @@ public final class SimScript {
                     + target
                     + "\" is not a valid target; use leader, follower, n1 to n"
                     + plan.cluster().nodes()
-                    + " or c1 to c"
-                    + plan.workload().clients());
+                    + (plan.workload().clients() == 0
+                        ? ""
+                        : " or c1 to c" + plan.workload().clients()));
           }
         }
       }

@@ -187,6 +187,19 @@ final class SimScriptTest {
   }
 
   @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "at 1s Partiton n1 | did you mean partition?",
+        "at 1s stor-cut n1 | did you mean store-cut?",
+        "at 1s explode n1 | cut, heal or another keyword of FaultKind",
+        "at 1s crash n4 | use leader, follower, n1 to n3",
+      })
+  void suggestsOnlyWhatFits(String line, String advice) {
+    assertThatThrownBy(() -> SimScript.parse("clients 0\n" + line)).hasMessageEndingWith(advice);
+  }
+
+  @ParameterizedTest
   @ValueSource(
       strings = {
         "at 1s partition n1,n2",

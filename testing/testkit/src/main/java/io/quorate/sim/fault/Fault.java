@@ -226,14 +226,12 @@ public record Fault(
     if (token.equalsIgnoreCase("kill")) {
       return FaultKind.CRASH;
     }
-    StringBuilder known = new StringBuilder();
     for (FaultKind kind : FaultKind.values()) {
       if (kind.word().equalsIgnoreCase(token)) {
         return kind;
       }
-      known.append(known.isEmpty() ? "" : ", ").append(kind.word());
     }
     throw new IllegalArgumentException(
-        "\"" + token + "\" in \"" + line + "\" is not a known fault; use one of " + known);
+        "\"" + token + "\" in \"" + line + "\" is not a known fault; " + FaultHint.of(token));
   }
 }
