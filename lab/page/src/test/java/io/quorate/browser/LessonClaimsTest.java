@@ -61,6 +61,14 @@ class LessonClaimsTest {
   }
 
   @Test
+  void s3SyncsOnlyAfterTheElection() {
+    assertThat(ScenarioRecording.of("s3", script("cost")).events())
+        .filteredOn(event -> event.kind().equals("disk") && !event.what().contains("not synced"))
+        .hasSize(3)
+        .allMatch(event -> event.what().equals("hard state") && event.nanos() < 100_000_000);
+  }
+
+  @Test
   void raftAndVsrKeepAboutAThousandEntries() {
     assertThat(RaftConfig.defaults().snapshots().retainSlots()).isBetween(900L, 1100L);
     assertThat(VsrConfig.defaults().snapshots().retainSlots()).isBetween(900L, 1100L);
