@@ -3,11 +3,21 @@
 import {line} from './message-faults.js';
 import {faultsAt} from './script.js';
 
+/**
+ * Returns the latest fault of a kind on a server, for `endFault`. A fault such as "crash leader"
+ * hits another server in each protocol, so a repair of the clicked name would miss the others.
+ */
+function lastFault(run, kind, name, ms) {
+  const fault = run.faults.findLast(event => event.ms <= ms && event.what.includes(` ${kind} `) && event.what.includes(name));
+  return fault && {kind, fromMs: fault.ms, untilMs: ms + .001, needsLines: kind === 'isolate'}; // other links may be cut too
+}
+
 function serverMenu(run, {name}, ms, value) {
   const item = (label, ...faults) => ({label, ...faultsAt(ms, ...faults)});
+  const repair = (label, kind, ...faults) => ({...item(label, ...faults), ends: lastFault(run, kind, name, ms)});
   const {life, removed} = run.at(name, ms);
   if (removed) return {title: name, items: []};
-  if (life === 'down') return {title: name, items: [item('Restart', `restart ${name}`)]};
+  if (life === 'down') return {title: name, items: [repair('Restart', 'crash', `restart ${name}`)]};
   // When protocols are compared, an action on the leader must apply to the leader of each protocol.
   const leaders = run.replicas.filter(each => run.at(each, ms).role === 'leader');
   const target = life === 'up' && leaders.join() === name ? 'leader' : name;
@@ -21,9 +31,9 @@ function serverMenu(run, {name}, ms, value) {
       item('Add 1 to x', `increment-at ${target}`),
       item('Take a snapshot', `snapshot ${target}`),
       item('Crash', `crash ${target}`),
-      life === 'up' ? item('Pause', `pause ${target}`) : item('Resume', `resume ${name}`),
+      life === 'up' ? item('Pause', `pause ${target}`) : repair('Resume', 'pause', `resume ${name}`),
       blocked.length < peers.length && item('Isolate', `isolate ${target}`),
-      blocked.length && item('Reconnect', ...blocked.map(peer => `reconnect ${name} ${peer}`)),
+      blocked.length && repair('Reconnect', 'isolate', ...blocked.map(peer => `reconnect ${name} ${peer}`)),
       run.protocol !== 's3' && item('Stall the disk for 500 ms', `stall-disk ${target} for 500ms`),
       item('Set the clock a minute ahead', `step-clock ${target} by 60s`),
     ],

@@ -1,8 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 // The numbered lessons, their table of contents, and the student's progress.
 import {$, element, set} from './dom.js';
-
-const PROGRESS_KEY = 'quorate-lab-completed';
+import {load, save} from './storage.js';
 
 async function fetchLesson(name) {
   const response = await fetch(`lessons/${name}.txt`);
@@ -11,13 +10,14 @@ async function fetchLesson(name) {
 }
 
 export class Course {
-  constructor() {
-    this.lessons = [];
-    try {
-      this.completed = new Set(JSON.parse(localStorage.getItem(PROGRESS_KEY)));
-    } catch {
-      this.completed = new Set(); // storage is disabled
-    }
+  lessons = [];
+  #completed = new Set();
+
+  /** The names of the completed lessons, including those that other tabs have stored. */
+  get completed() {
+    const stored = load('localStorage', 'completed');
+    if (Array.isArray(stored)) stored.forEach(name => this.#completed.add(name));
+    return this.#completed;
   }
 
   /** Loads all lessons. In list.txt, a line with # starts a chapter. */
@@ -46,13 +46,7 @@ export class Course {
   }
 
   complete(name) {
-    if (!name || this.completed.has(name)) return;
-    this.completed.add(name);
-    try {
-      localStorage.setItem(PROGRESS_KEY, JSON.stringify([...this.completed]));
-    } catch {
-      // Without storage, progress lasts until the page is closed.
-    }
+    if (name) save('localStorage', 'completed', [...this.completed.add(name)]);
   }
 
   showContents(current) {

@@ -44,6 +44,18 @@ export function write(target, text) {
   if (target.textContent !== String(text)) target.textContent = text;
 }
 
+/**
+ * Runs an update of a container. If it removes the focused node, focuses the button that replaces
+ * it, or else the container, so that Tab continues from there.
+ */
+export function keepingFocus(container, update) {
+  const focused = container.contains(document.activeElement) && document.activeElement;
+  update();
+  if (!focused || focused.isConnected) return;
+  const twin = [...container.querySelectorAll('button')].find(node => node.textContent === focused.textContent);
+  (twin ?? set(container, {tabindex: -1})).focus({preventScroll: true});
+}
+
 /** Creates a button that jumps to the given time. */
 export function timeButton(ms, seek) {
   return set(button(`${ms.toFixed(1)} ms`, () => seek(ms), 'time'), {title: 'Jump to this time'});

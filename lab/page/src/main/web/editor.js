@@ -1,7 +1,9 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 // The script editor.
-import {$, element} from './dom.js';
+import {$, element, write} from './dom.js';
 import {call} from './engine.js';
+
+const MISTAKES_MAX = 10;
 
 async function traceHash(protocol, script) {
   const {option, hash, failure} = await call('check', protocol, script);
@@ -11,20 +13,59 @@ async function traceHash(protocol, script) {
   return line;
 }
 
-/** Connects the editor. `onRun` receives a valid script, and `protocols` lists those on screen. */
-export function editor({onRun, protocols}) {
-  const withValidScript = action => async () => {
-    const script = $('script').value.replace(/^\uFEFF/, ''); // a byte order mark
+export class Editor {
+  #script = ''; // the script on screen
+
+  /** `onRun` receives a valid script, and `protocols` lists those on screen. */
+  constructor({onRun, onInput, onMistake, protocols}) {
+    this.onMistake = onMistake;
+    $('script').oninput = () => {
+      this.#draw();
+      onInput();
+    };
+    $('script').onscroll = () => this.#draw();
+    $('run').onclick = () => this.withValidScript(onRun);
+    $('check').onclick = () => this.withValidScript(async script => {
+      $('report').replaceChildren(...await Promise.all(protocols().map(protocol => traceHash(protocol, script))));
+    });
+  }
+
+  /** The text that the user has typed but not run, or undefined. */
+  get draft() {
+    return $('script').value === this.#script ? undefined : $('script').value;
+  }
+
+  /** Shows the script that is on screen, or a draft in its place. */
+  show(script, draft) {
+    this.#script = script.replace(/\r\n?/g, '\n'); // as a text area does
+    const text = draft ?? this.#script;
+    if (text !== $('script').value) {
+      $('script').value = text;
+      $('script-error').textContent = '';
+      $('report').replaceChildren();
+    }
+    this.#draw();
+  }
+
+  /** Passes the editor's text to `action`, or shows its mistakes. */
+  async withValidScript(action) {
+    const script = $('script').value;
     $('script-error').textContent = '';
     try {
-      await call('validate', script);
+      const mistakes = await call('mistakes', script);
+      const more = mistakes.length > MISTAKES_MAX ? [`and ${mistakes.length - MISTAKES_MAX} more`] : [];
+      if (mistakes.length) throw new Error([...mistakes.slice(0, MISTAKES_MAX), ...more].join('\n'));
       await action(script);
     } catch (error) {
       $('script-error').textContent = error.message;
+      this.onMistake();
+      $('script-error').scrollIntoView({block: 'nearest'});
     }
-  };
-  $('run').onclick = withValidScript(onRun);
-  $('check').onclick = withValidScript(async script => {
-    $('report').replaceChildren(...await Promise.all(protocols().map(protocol => traceHash(protocol, script))));
-  });
+  }
+
+  #draw() {
+    write($('line-numbers'), $('script').value.split('\n').map((_, i) => i + 1).join('\n'));
+    $('line-numbers').style.translate = `0 ${-$('script').scrollTop}px`;
+    $('draft').hidden = this.draft === undefined;
+  }
 }

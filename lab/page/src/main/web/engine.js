@@ -25,8 +25,11 @@ export async function call(method, ...args) {
   return result;
 }
 
-/** Runs a script on the given protocols, or by default on the protocols that the script lists. */
-export async function simulate(script, protocols) {
+/**
+ * Runs a script on the given protocols, or by default on those that it lists. A lesson with steps
+ * always shows its own protocols, because its text and answers describe them.
+ */
+export async function simulate({script, protocols, sandbox}) {
   const lesson = await call('lesson', script);
   const judged = lesson.questions.length ? lesson.protocols : [];
   // The worker computes the quiz answers from its most recent runs. Queue all calls at once, so that
@@ -36,7 +39,8 @@ export async function simulate(script, protocols) {
     Promise.all(judged.map(protocol => call('record', protocol, script))),
     call('outcomes', script),
   ]);
-  const runs = await Promise.all((protocols ?? lesson.protocols).map(async protocol =>
+  const required = !protocols || (lesson.steps.length && !sandbox) ? lesson.protocols : [];
+  const runs = await Promise.all([...new Set([...required, ...protocols ?? []])].map(async protocol =>
     new Run(recordings[judged.indexOf(protocol)] ?? await call('record', protocol, script))));
   return {lesson: {...lesson, answers}, runs};
 }

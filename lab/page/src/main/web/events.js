@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 // The event list of one run, with its counters and its raw trace.
 import {Counters} from './counters.js';
-import {element, set, timeButton, write} from './dom.js';
+import {element, keepingFocus, set, timeButton, write} from './dom.js';
 import {floorIndex} from './timeline.js';
 
 const LINES_MAX = 200;
@@ -30,10 +30,11 @@ export class EventList {
     this.key = key;
     const newest = list => list.slice(0, floorIndex(list, ms) + 1).slice(-LINES_MAX).reverse();
     write(this.lines, newest(events).map(traceLine).join('\n'));
-    this.list.replaceChildren(...newest(story).filter(event => explains || !event.explains).map(event => {
+    const items = newest(story).filter(event => explains || !event.explains).map(event => {
       const item = element('li');
       item.append(timeButton(event.ms, this.seek), ` ${event.text}`);
       return item;
-    }));
+    });
+    keepingFocus(this.list, () => this.list.replaceChildren(...items));
   }
 }

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 // Draws the messages that are in flight.
-import {menuButton, set, svg} from './dom.js';
+import {keepingFocus, menuButton, set, svg} from './dom.js';
 import {between, translate} from './geometry.js';
 import {canChange} from './message-faults.js';
 
@@ -62,7 +62,7 @@ export class Flights {
     set(this.trails, {d: visible.filter(({category}) => category === 'client').map(({from, to}) => `M${point(from)}L${point(to)}`).join('')});
     for (const [message, node] of this.nodes) {
       if (visible.includes(message)) continue;
-      node.remove();
+      keepingFocus(this.node, () => node.remove());
       this.nodes.delete(message);
     }
     for (const message of visible) {

@@ -96,6 +96,7 @@ export class LessonPanel {
     $('next').disabled = this.isAsking;
     const isWatching = question && !this.isAsking && !this.revealed;
     $('next').textContent = isWatching ? 'Show answer' : this.isLast && !this.isAsking ? this.leaveLabel : 'Next';
+    $('lesson').scrollTop = question && this.revealed ? $('lesson').scrollHeight : 0; // a phone limits the panel's height
     if (hadFocus) $(this.isAsking ? 'text' : 'next').focus({preventScroll: true});
   }
 

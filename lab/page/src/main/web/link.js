@@ -16,10 +16,13 @@ const number = text => (Number.isFinite(parseFloat(text)) ? parseFloat(text) : u
 export function parseLink(hash) {
   const fields = Object.fromEntries(hash.slice(1).split('&').map(field => field.split('=').map(decode)));
   const protocols = fields.show?.split(',').filter(name => Object.keys(TERMINOLOGY).includes(name));
+  const script = fields.story ?? fields.own;
+  const sandbox = 'own' in fields || 'sandbox' in fields;
   return {
-    name: fields.lesson,
-    script: fields.story ?? fields.own,
-    sandbox: 'own' in fields || 'sandbox' in fields,
+    name: script === undefined && !sandbox ? fields.lesson : undefined,
+    without: fields.without,
+    script,
+    sandbox,
     protocols: protocols?.length ? [...new Set(protocols)] : undefined,
     step: number(fields.step),
     choice: number(fields.choice),
@@ -27,8 +30,8 @@ export function parseLink(hash) {
   };
 }
 
-export function formatLink({name, script, sandbox, protocols, step, choice, ms}) {
-  const source = name ? {lesson: name} : {[sandbox ? 'own' : 'story']: script};
+export function formatLink({name, without, script, sandbox, protocols, step, choice, ms}) {
+  const source = name ? {lesson: name, without} : {[sandbox ? 'own' : 'story']: script};
   return `#${Object.entries({...source, show: protocols, step, choice, ms})
     .filter(([, value]) => value !== undefined)
     .map(([key, value]) => `${key}=${encodeURIComponent(value)}`).join('&')}`;

@@ -5,7 +5,7 @@ import {$, button, set} from './dom.js';
 const MARGIN = 8;
 let current = null;
 
-export function closeMenu({cancelled = false} = {}) {
+function closeMenu({cancelled = false} = {}) {
   if (!current) return;
   const {anchor, onCancel} = current;
   current = null;
@@ -14,14 +14,20 @@ export function closeMenu({cancelled = false} = {}) {
   if (cancelled) onCancel?.();
 }
 
+/** Closes the menu if the node that it belongs to has been replaced. */
+export function closeDetachedMenu() {
+  if (!current?.anchor.isConnected) closeMenu();
+}
+
 /** Opens a menu beside a node. Items with a `checked` property are shown as checkboxes. */
 export function openMenu(anchor, {title, items}, onSelect, onCancel) {
   current = {anchor, onCancel};
   $('menu-title').textContent = title;
   $('menu-items').replaceChildren(...items.map(item => set(button(item.label, () => {
+    if (item.disabled) return;
     closeMenu();
     onSelect(item);
-  }), 'checked' in item ? {role: 'menuitemcheckbox', 'aria-checked': item.checked} : {role: 'menuitem'})));
+  }), 'checked' in item ? {role: 'menuitemcheckbox', 'aria-checked': item.checked, 'aria-disabled': item.disabled} : {role: 'menuitem'})));
   const menu = $('menu');
   menu.hidden = false;
   const {x, y, width, height} = anchor.getBoundingClientRect();

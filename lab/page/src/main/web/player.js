@@ -72,11 +72,11 @@ export class Player {
     this.onTime();
   }
 
-  /** Jumps to the nearest of the given moments in one direction. */
+  /** Jumps to the nearest of the given moments in one direction, if there is one. */
   jump(direction, momentsOf) {
     const distance = this.runs.flatMap(momentsOf).map(ms => (ms - this.nowMs) * direction)
       .reduce((least, each) => (each > 1e-6 ? Math.min(least, each) : least), Infinity);
-    this.seek(this.nowMs + distance * direction);
+    this.seek(distance === Infinity ? this.nowMs : this.nowMs + distance * direction);
   }
 
   onKey(event) {

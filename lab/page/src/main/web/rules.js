@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 // Lets the user disable a protocol rule. The choice is stored in the script, so URLs include it.
 
-const LINE = /^#[ \t]*without:.*\n?/gm;
+const LINE = /^[ \t\uFEFF]*#[ \t]*without:.*\n?/gm;
 
 /**
  * Returns the script with the given rule disabled, or with all rules enabled if `word` is empty.

@@ -15,6 +15,10 @@ export function emptySandbox(nodes = 5) {
   return `# run: raft\nseed 7\ntime 5s\nnetwork distant\nnodes ${nodes}\nclients 0\n`;
 }
 
+export function isEmptySandbox(script) {
+  return withDuration(script, 0) === withDuration(emptySandbox(), 0);
+}
+
 function hasFired(line, runs, ms) {
   const withoutTimes = text => text.toLowerCase().replace(/\s(after|for|by)\s+\S+/g, '').replace(/\s+/g, ' ').replace(' kill ', ' crash ');
   return runs.some(run => run.events.some(event =>
@@ -24,12 +28,25 @@ function hasFired(line, runs, ms) {
 /** Removes the narration and everything that the script would do after `ms`. */
 export function truncate(script, runs, ms) {
   return script.split('\n').flatMap(text => {
-    if (/^# {0,2}(run|without):/.test(text)) return [text];
+    if (/^\s*# {0,2}(run|without):/.test(text)) return [text];
     const line = text.replace(/#.*/, '').trim();
     if (!line || duration(line, 'at') > ms || (/^when\s/i.test(line) && !hasFired(line, runs, ms))) return [];
     const endsLater = REVERSIBLE.test(line) && duration(line, 'at') + duration(line, 'for') > ms;
     return [endsLater ? line.replace(/\sfor\s+[\d.]+\s*[a-z]+/i, '') : line];
   }).map(line => `${line}\n`).join('');
+}
+
+/**
+ * Ends the fault that started at `fromMs` by giving it a duration. Returns null if the script has
+ * no such line without one.
+ */
+export function endFault(script, {kind, fromMs, untilMs}) {
+  const lines = script.split('\n');
+  const open = new RegExp(`\\s(${kind === 'crash' ? 'crash|kill' : kind})\\s+(leader|follower)$`, 'i');
+  const index = lines.findIndex(line => open.test(line) && Math.abs(duration(line, 'at') - fromMs) < 1e-6);
+  if (index < 0) return null;
+  lines[index] += ` for ${Math.round((untilMs - fromMs) * 1000)}us`;
+  return lines.join('\n');
 }
 
 /** Sets the script's duration, unless that would change its randomly generated options. */

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 // Compares equivalent steps across protocols in Paxos terms, as in docs/learning/protocol-differences.md.
-import {element, timeButton} from './dom.js';
+import {element, keepingFocus, timeButton} from './dom.js';
 import {floorIndex} from './timeline.js';
 
 const STEPS = [
@@ -31,9 +31,9 @@ const STEPS = [
 
 const LEADS = 2;
 
-/** Returns the time of the first matching event in the interval, or null if there is none. */
+/** Returns the time of the first matching event in the closed interval, or null if there is none. */
 function first(run, test, fromMs, untilMs) {
-  for (let i = floorIndex(run.events, fromMs) + 1; i < run.events.length && run.events[i].ms <= untilMs; i++) {
+  for (let i = floorIndex(run.events, fromMs - 1e-7) + 1; i < run.events.length && run.events[i].ms <= untilMs; i++) {
     const event = run.events[i];
     if (test === 'commit' ? event.kind === 'commit' : event.kind !== 'recv' && test.test(event.what)) return event.ms;
   }
@@ -54,7 +54,7 @@ function timed(run, fromMs) {
     if (i === LEADS) return leads;
     if (i < LEADS) return leads && first(run, test, fromMs, leads);
     const found = first(run, test, at, until);
-    at = found === null ? at : found - 1e-6;
+    at = found ?? at;
     return found;
   });
 }
@@ -92,6 +92,6 @@ export class Steps {
       }));
       return row;
     });
-    this.table.replaceChildren(head, ...rows);
+    keepingFocus(this.table, () => this.table.replaceChildren(head, ...rows));
   }
 }

@@ -61,13 +61,10 @@ public final class LabApi {
     return respond(() -> JsonWriter.write(Lesson.parse(script).correctOptions(RUNS)));
   }
 
-  /** Validates a lesson file supplied by the user. See {@link LessonFileValidator}. */
+  /** Returns the messages of {@link Lesson#mistakes}. */
   @JSExport
-  public static String validate(String script) {
-    return respond(() -> {
-      LessonFileValidator.validate(script);
-      return "{}";
-    });
+  public static String mistakes(String script) {
+    return JsonWriter.write(Lesson.mistakes(script));
   }
 
   /**

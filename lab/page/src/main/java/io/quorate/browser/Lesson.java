@@ -2,13 +2,13 @@
 
 package io.quorate.browser;
 
-import io.quorate.sim.SimScript;
-import io.quorate.sim.fault.ScriptDurations;
 import io.quorate.sim.rule.Rule;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,11 +55,6 @@ public record Lesson(
   static final int CHARACTERS_MAX = 65_536;
 
   /**
-   * The maximum duration of a scenario. It is limited because the lab keeps all events in memory.
-   */
-  private static final long TIME_MAX_NANOS = 300_000_000_000L;
-
-  /**
    * One step of a lesson: an interval of the simulation, and the text or question shown during it.
    *
    * @param question the index of the step's question, or -1 if it has none
@@ -77,33 +72,32 @@ public record Lesson(
   /** A possible answer, and the condition under which it is correct. */
   public record Option(String text, QuizAnswerCondition condition) {}
 
-  /** Parses a lesson, or throws {@link IllegalArgumentException} if it is invalid. */
+  /**
+   * Parses a lesson, and tolerates the mistakes that do not prevent it from running, because a
+   * student cannot fix a link that an earlier release created.
+   *
+   * @throws IllegalArgumentException if the lesson cannot run
+   */
   public static Lesson parse(String text) {
-    checkLength(text);
-    long nanos = SimScript.parse(text).timeNanos();
-    if (nanos > TIME_MAX_NANOS) {
-      throw new IllegalArgumentException(
-          "the lab supports scenarios of up to "
-              + ScriptDurations.format(TIME_MAX_NANOS)
-              + ", but this one takes "
-              + ScriptDurations.format(nanos)
-              + ". Shorten it, or run it with './quorate sim --scenario'");
-    }
-    Lesson lesson = new LessonParser(text).parse();
-    for (Step step : lesson.steps) {
-      if (step.untilNanos() > nanos) {
-        throw new IllegalArgumentException(
-            "\""
-                + step.text()
-                + "\" ends after the scenario does; increase the duration to at least \"time "
-                + ScriptDurations.format(step.untilNanos())
-                + "\"");
-      }
-    }
-    return lesson;
+    return parse(text, _ -> {});
   }
 
-  static void checkLength(String text) {
+  /** Returns the mistakes in a file in the order of their lines, up to the first fatal one. */
+  static List<String> mistakes(String text) {
+    List<String> mistakes = new ArrayList<>();
+    try {
+      parse(text, mistakes::add);
+    } catch (IllegalArgumentException e) {
+      mistakes.add(String.valueOf(e.getMessage()));
+    }
+    return mistakes.stream().distinct().sorted(Comparator.comparingInt(Lesson::lineOf)).toList();
+  }
+
+  private static int lineOf(String message) {
+    return message.startsWith("line ") ? Integer.parseInt(message.split("[ :]", 3)[1]) : 0;
+  }
+
+  private static Lesson parse(String text, Consumer<String> mistakes) {
     if (text.length() > CHARACTERS_MAX) {
       throw new IllegalArgumentException(
           "the file has "
@@ -112,6 +106,7 @@ public record Lesson(
               + CHARACTERS_MAX
               + ". Shorten it, or split it into several lessons");
     }
+    return new LessonParser(text, mistakes).parse();
   }
 
   /**
@@ -175,14 +170,10 @@ public record Lesson(
   private List<Object> rules() {
     List<Object> all = new ArrayList<>();
     for (Rule rule : Rule.values()) {
-      if (appliesToAnyProtocol(rule)) {
+      if (protocols.stream().anyMatch(rule.protocols()::contains)) {
         all.add(Map.of("word", rule.word(), "heading", rule.heading(), "instead", rule.instead()));
       }
     }
     return all;
-  }
-
-  boolean appliesToAnyProtocol(Rule rule) {
-    return protocols.stream().anyMatch(rule.protocols()::contains);
   }
 }

@@ -3,6 +3,7 @@
 package io.quorate.browser;
 
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -64,11 +65,7 @@ record QuizAnswerCondition(String protocol, String[] words) {
   }
 
   boolean holds(Map<String, ScenarioRecording> runs, long fromNanos, long untilNanos) {
-    ScenarioRecording run = runs.get(protocol);
-    if (run == null) {
-      throw new IllegalArgumentException(
-          "a condition refers to the protocol " + protocol + ", which this lesson does not run");
-    }
+    ScenarioRecording run = Objects.requireNonNull(runs.get(protocol));
     if (words[0].equals("needs")) {
       return hasLowestCount(runs, fromNanos, untilNanos);
     }

@@ -68,15 +68,6 @@ public final class ScenarioPlayer {
     this.plan = SimScript.parse(script);
     SimBackend backend = SeedRunner.backend(protocol);
     Simulation.of(backend).check(plan);
-    if (plan.quorum() != 0) {
-      throw new IllegalArgumentException(
-          "the lab supports only majority quorums. Remove the \"quorum\" line, or use"
-              + " 'quorate sim'");
-    }
-    if (!plan.features().isEmpty()) {
-      throw new IllegalArgumentException(
-          "the lab does not support features. Remove the \"features\" line, or use 'quorate sim'");
-    }
     SimBackend configured = plan.base().startsWith("calm") ? backend.ordinarily() : backend;
     SimBackend watched =
         new SimBackend(

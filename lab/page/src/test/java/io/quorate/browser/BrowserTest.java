@@ -59,8 +59,7 @@ class BrowserTest {
   @Test
   void firstScreenIsMinimalAndAnimated() throws Exception {
     page.chromium.setViewport(1440, 900, false, "no-preference");
-    page.chromium.evaluate("localStorage.clear()");
-    page.load("");
+    page.loadWithoutStorage("");
     page.chromium.await("document.querySelector('.message')");
     page.seek(579);
 
@@ -92,8 +91,7 @@ class BrowserTest {
   @ValueSource(booleans = {false, true})
   void wholeCourseCanBeCompleted(boolean phone) throws Exception {
     page.chromium.setViewport(phone ? 360 : 1440, 900, phone);
-    page.chromium.evaluate("localStorage.clear()");
-    page.load("");
+    page.loadWithoutStorage("");
     String fits =
         "document.documentElement." + (phone ? "scrollWidth <= 360" : "scrollHeight <= 900");
     for (String name : BuiltInLessons.names()) {
@@ -303,6 +301,88 @@ class BrowserTest {
     assertThat(page.text("#steps")).containsPattern("DoViewChange \\d");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "Crash, Restart, .server.down",
+    "Pause, Resume, .server.frozen",
+    "Isolate, Reconnect, .link.cut"
+  })
+  void repairReachesTheLeaderOfEachProtocol(String fault, String repair, String mark)
+      throws Exception {
+    page.navigateTo("#sandbox&show=raft,s3&ms=500");
+    assertThat(page.count("[data-protocol=s3] [data-target=n1].leader")).isZero();
+    page.choose(N1, fault);
+    page.seek(550);
+    assertThat(page.count("[data-protocol=s3] " + mark)).isPositive();
+    page.choose(N1, repair);
+    assertThat(page.count(mark)).isZero();
+  }
+
+  @Test
+  void lessonAlwaysShowsTheProtocolOfItsText() throws Exception {
+    page.navigateTo("#lesson=first&show=s3");
+    page.choose("#compare", "Raft");
+    page.screenshot("narrated");
+    page.chromium.pressKey("Escape", "Escape", 27);
+
+    assertThat(page.count("[data-protocol=raft], [data-protocol=s3]")).isEqualTo(2);
+    assertThat(page.text("#narrated")).endsWith("describe only Raft.");
+  }
+
+  @Test
+  void protocolStepsIncludeTheInstantOfTheElection() throws Exception {
+    page.navigateTo("#lesson=first&step=2");
+    page.openTab("steps");
+    assertThat(page.text("#steps")).contains("AppendEntries 998.3 ms", "commit 1019.1 ms");
+  }
+
+  @Test
+  void nextEventKeyStaysAfterTheLastEvent() throws Exception {
+    page.load("#sandbox&ms=1000");
+    page.chromium.pressKey("n", "KeyN", 78);
+    assertThat(page.text("#clock")).isEqualTo("1000 ms");
+  }
+
+  @Test
+  void focusSurvivesTheRemovalOfItsNode() throws Exception {
+    page.navigateTo("#lesson=replicate&step=1");
+    page.chromium.evaluate("document.querySelector(`" + APPEND + "`).focus()");
+    page.seek(0);
+    assertThat(page.count(APPEND)).isZero();
+    assertThat(page.count(".cluster :focus")).isOne();
+
+    page.navigateTo("#sandbox&ms=500");
+    page.openTab("events");
+    String time = page.text(".events li:last-child .time");
+    page.press(".events li:last-child .time");
+    assertThat(page.text(".events :focus")).isEqualTo(time);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"no-seal", "cost"})
+  void phoneShowsTheTextWithoutScrolling(String lesson) throws Exception {
+    page.chromium.setViewport(360, 667, false);
+    page.load("#lesson=" + lesson);
+    page.screenshot("phone-" + lesson);
+
+    assertThat(page.isOnScreen("#text")).isTrue();
+    assertThat(
+            page.evaluateBoolean(
+                """
+                [...document.querySelectorAll('button')]
+                  .every(node => !node.checkVisibility() || node.offsetHeight >= 44)
+                """))
+        .as("buttons are high enough for a finger")
+        .isTrue();
+
+    while (page.count("#options button") == 0) {
+      page.click("#next");
+    }
+    page.click("#options button");
+    page.screenshot("phone-" + lesson + "-answer");
+    assertThat(page.isOnScreen("#verdict")).isTrue();
+  }
+
   @Test
   void ruleCanBeEnabledAndDisabled() throws Exception {
     page.navigateTo("#lesson=old-terms");
@@ -347,7 +427,11 @@ class BrowserTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"'#story=at%201s%20explode%20n1', line 1", "'#story=seed%209%0', truncated"})
+  @CsvSource({
+    "'#story=at%201s%20explode%20n1', line 1",
+    "'#story=seed%209%0', truncated",
+    "'#lesson=nope', no lesson “nope”"
+  })
   void invalidLinkShowsError(String link, String error) throws Exception {
     page.load(link);
     assertThat(page.text("#error")).contains(error);
@@ -357,9 +441,12 @@ class BrowserTest {
   void editorRejectsUnknownLineAndRunsTheCorrection() throws Exception {
     page.navigateTo("#sandbox");
     page.openTab("editor");
-    page.type("#script", "# run: vsr\n# titel: Mine\ntime 1s");
+    page.type("#script", "# run: vsr\n# Title: Mine\ntime 1s\nat 2s heal");
     page.press("#run");
     page.awaitText("#script-error", "line 2");
+    assertThat(page.text("#script-error")).contains("\nline 4: the fault at 2s is skipped");
+    assertThat(page.text("#line-numbers")).isEqualTo("1\n2\n3\n4");
+    page.screenshot("editor");
     page.type("#script", "# run: vsr\n# title: Mine\ntime 1s");
     page.press("#run");
     page.awaitText("#title", "Mine");

@@ -60,7 +60,7 @@ class BuiltInLessonsTest {
     StringBuilder actual = new StringBuilder();
     for (String name : BuiltInLessons.names()) {
       Lesson lesson = BuiltInLessons.lesson(name);
-      LessonFileValidator.validate(lesson.script());
+      assertThat(Lesson.mistakes(lesson.script())).as(name).isEmpty();
       Map<String, ScenarioRecording> runs = BuiltInLessons.record(lesson);
       actual.append(name + ", answers with all rules " + lesson.correctOptions(runs) + "\n");
       for (ScenarioRecording run : runs.values()) {

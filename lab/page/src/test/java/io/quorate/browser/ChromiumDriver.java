@@ -181,6 +181,14 @@ final class ChromiumDriver implements AutoCloseable {
     navigate(address);
   }
 
+  void reload() throws Exception {
+    finishedLoaders.clear();
+    call("Page.reload", Map.of());
+    while (finishedLoaders.isEmpty()) {
+      receive("the page to reload");
+    }
+  }
+
   /** Waits for the new document, because {@code Page.navigate} can return before it exists. */
   private void navigate(String address) throws Exception {
     String loader = call("Page.navigate", Map.of("url", address)).required("loaderId").asText();

@@ -40,6 +40,33 @@ final class LabPage {
     awaitSimulation();
   }
 
+  /** Loads the page as a new visitor would see it. */
+  void loadWithoutStorage(String fragment) throws Exception {
+    clearStorage("localStorage.clear(); sessionStorage.clear()");
+    load(fragment);
+  }
+
+  /** Loads the page without what the browser stores for one tab. */
+  void loadInNewTab(String fragment) throws Exception {
+    clearStorage("sessionStorage.clear()");
+    load(fragment);
+  }
+
+  /** Clears storage after the page has stored its session for the last time. */
+  private void clearStorage(String statements) throws Exception {
+    chromium.evaluate("addEventListener('pagehide', () => {" + statements + "})");
+  }
+
+  void reload() throws Exception {
+    chromium.reload();
+    awaitSimulation();
+  }
+
+  /** Returns the text in the editor. */
+  String script() throws Exception {
+    return chromium.evaluate(query("#script") + ".value").asText();
+  }
+
   /** Navigates to a URL fragment without reloading the page. */
   void navigateTo(String fragment) throws Exception {
     chromium.evaluate(
@@ -59,6 +86,12 @@ final class LabPage {
 
   String text(String selector) throws Exception {
     return chromium.evaluate(query(selector) + ".textContent").asText();
+  }
+
+  boolean isOnScreen(String selector) throws Exception {
+    return evaluateBoolean(
+        "(box => box.top >= 0 && box.bottom <= innerHeight)(%s.getBoundingClientRect())"
+            .formatted(query(selector)));
   }
 
   int count(String selector) throws Exception {
