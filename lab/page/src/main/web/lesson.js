@@ -66,13 +66,14 @@ export class LessonPanel {
     const {fromMs, askMs, untilMs, question} = this.steps[index];
     Object.assign(this, {index, choice: question?.options[choice] ? choice : undefined, revealed: false});
     this.render();
-    if (ms === undefined && !this.isAsking) $('groups').firstChild.scrollIntoView({block: 'nearest'});
     const startMs = this.choice === undefined ? fromMs : askMs;
     this.player.setRange({
       minMs: Math.min(this.steps[0].fromMs, startMs), startMs, endMs: this.isAsking ? askMs : untilMs,
       isStep: true, mayLoop: index === 0 && !question,
     });
     if (ms === undefined) this.player.start(); else this.player.seek(ms);
+    // Scroll last, because a group has its full height only after it is drawn.
+    if (ms === undefined && !this.isAsking) $('groups').firstChild.scrollIntoView({block: 'nearest'});
   }
 
   /** Shows whether the student's answer was correct once playback reaches the end of the step. */
