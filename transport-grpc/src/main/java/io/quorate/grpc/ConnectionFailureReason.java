@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.quorate.node.config.Endpoint;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
 import java.util.Locale;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -125,6 +126,14 @@ public record ConnectionFailureReason(Kind kind, String text) {
       text.append(", ").append(firstLine(status.getDescription()));
     }
     Throwable cause = status.getCause();
+    if (cause != null) {
+      // OpenSSL reports only a general problem, whose cause is the rejection of the certificate.
+      cause =
+          Throwables.getCausalChain(cause).stream()
+              .filter(CertificateException.class::isInstance)
+              .findFirst()
+              .orElse(cause);
+    }
     if (cause != null
         && cause.getMessage() != null
         && !cause.getMessage().equals(status.getDescription())) {

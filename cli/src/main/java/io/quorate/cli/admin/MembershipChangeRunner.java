@@ -317,7 +317,8 @@ final class MembershipChangeRunner {
         : what
             + ", but does not respond at "
             + view.address(member)
-            + ". Check that address and its log, or start it with 'quorate serve --join'";
+            + ". Start it with 'quorate serve --join', or check that address. The leader's log has"
+            + " the reason, such as a certificate that lacks the host";
   }
 
   private int printResult(LeaderMembershipView view, boolean json) {

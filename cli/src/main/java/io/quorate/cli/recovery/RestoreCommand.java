@@ -110,7 +110,9 @@ public final class RestoreCommand extends Subcommand {
             + ", and new command indexes greater than "
             + plan.index());
     List<NodeId> elsewhere = plan.elsewhere();
-    if (!elsewhere.isEmpty()) {
+    if (!elsewhere.isEmpty() && restore != null) {
+      out.println("start the replicas when all members are prepared with --restore " + restore);
+    } else if (!elsewhere.isEmpty()) {
       out.println("before you start any replica, prepare the other members on their machines:");
       elsewhere.forEach(member ->
           out.println(

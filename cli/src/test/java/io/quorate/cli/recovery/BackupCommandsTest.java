@@ -11,6 +11,7 @@ import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -88,6 +89,13 @@ class BackupCommandsTest extends GroupFixture {
         .contains("a of group copy (vsr) is prepared in " + directory.resolve("new/copy/a"))
         .contains("--set snapshot.keep=3 --node b --restore ");
     assertThat(directory.resolve("new/copy/b")).doesNotExist();
+
+    String number = Long.toString(Instant.now().getEpochSecond());
+    CommandResult.run(
+            "admin restore", backup, "--config", config, "--node", "b", "--restore", number)
+        .assertSucceeds()
+        .contains("start the replicas when all members are prepared with --restore " + number)
+        .doesNotContain("--node a");
   }
 
   @Test

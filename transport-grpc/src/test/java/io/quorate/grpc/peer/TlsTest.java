@@ -13,12 +13,15 @@ import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
 import io.quorate.grpc.EchoRequestHandler;
 import io.quorate.grpc.TestCertificates;
+import io.quorate.grpc.TestHostResolver;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.client.ConnectionFailedException;
 import io.quorate.grpc.client.GrpcGateway;
+import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FutureReplySink;
 import io.quorate.sim.contract.TestMessage;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
@@ -92,6 +95,18 @@ final class TlsTest {
     GrpcGateway gateway = group.network.connect(group.members.get(A));
     Throwable failed = Await.failure(gateway.handshake());
     assertThat(failed).isInstanceOf(ConnectionFailedException.class);
+  }
+
+  @Test
+  void namesTheHostThatACertificateLacks() throws UnknownHostException {
+    TestHostResolver.put("unlisted.test", "127.0.0.1");
+    group.bindTls(A, nodeA);
+    var unlisted = new Endpoint("unlisted.test", group.members.get(A).port());
+
+    GrpcGateway gateway = group.network.connect(unlisted, c -> c.tls = nodeB);
+
+    assertThat(Await.failure(gateway.handshake()))
+        .hasMessageContaining("No subject alternative DNS name matching unlisted.test");
   }
 
   @Test
