@@ -3,7 +3,9 @@
 package io.quorate.bench;
 
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.disk.DataDirectory;
+import io.quorate.disk.files.DirectoryLock;
 import io.quorate.disk.files.DurableFiles;
 import io.quorate.node.QuorateConfig;
 import io.quorate.rocksdb.RocksStateMachine;
@@ -17,6 +19,7 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,6 +84,8 @@ public final class UserMachines implements AutoCloseable {
   /** Creates a state machine whose directory is deleted when it is closed. */
   public StateMachine createTemporary() {
     Path directory = TempDirectories.parent().resolve("quorate-state-" + UUID.randomUUID());
+    // A signal skips close(), and the directory can be as large as the state.
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> TempDirectories.delete(directory)));
     return register(new Instance(directory, true)).machine();
   }
 
@@ -101,6 +106,7 @@ public final class UserMachines implements AutoCloseable {
     private final boolean temporary;
     private final StateMachine machine;
     private final AtomicBoolean closed = new AtomicBoolean();
+    private @Nullable DirectoryLock lock;
 
     private Instance(Path directory, boolean temporary) {
       this.directory = directory;
@@ -108,9 +114,7 @@ public final class UserMachines implements AutoCloseable {
       try {
         this.machine = (StateMachine) UserClasses.instantiate(OPTION, constructor, arguments());
       } catch (RuntimeException e) {
-        if (temporary) {
-          deleteDirectory();
-        }
+        release(temporary);
         throw e;
       }
     }
@@ -121,7 +125,19 @@ public final class UserMachines implements AutoCloseable {
       }
       try {
         DurableFiles.createDirectories(directory);
+        if (!temporary) {
+          // The constructor may clear the directory, and the replica locks its own only later.
+          lock =
+              DirectoryLock.acquire(
+                  Objects.requireNonNull(directory.getParent()),
+                  directory.getFileName() + "+lock",
+                  holder ->
+                      new StorageFault(
+                          directory + " is in use by " + holder + ". Stop that replica first"));
+        }
         return new Object[] {directory};
+      } catch (StorageFault e) {
+        throw new IllegalArgumentException(e.getMessage(), e);
       } catch (IOException e) {
         throw new IllegalArgumentException(
             DataDirectory.toStorageFault(directory, "create it", e).getMessage(), e);
@@ -135,6 +151,10 @@ public final class UserMachines implements AutoCloseable {
     /** Closes the machine once. A failure is only logged, because the log has all the data. */
     @Override
     public void close() {
+      close(temporary);
+    }
+
+    private void close(boolean delete) {
       if (closed.getAndSet(true)) {
         return;
       }
@@ -148,24 +168,21 @@ public final class UserMachines implements AutoCloseable {
       } catch (Exception e) {
         LOG.warn("cannot close the state machine {}", machine.name(), e);
       }
-      if (temporary) {
-        deleteDirectory();
-      }
+      release(delete);
     }
 
     /** Closes the machine and deletes its directory. */
     public void delete() {
-      close();
-      deleteDirectory();
+      close(/* delete= */ true);
     }
 
-    private void deleteDirectory() {
-      try {
-        if (takesDirectory(constructor)) {
+    private void release(boolean delete) {
+      try (var _ = lock) {
+        if (delete && takesDirectory(constructor)) {
           DurableFiles.delete(directory);
         }
       } catch (IOException e) {
-        LOG.warn("cannot delete {}, which is no longer needed: {}", directory, e.toString());
+        LOG.warn("cannot release {}, which is no longer needed: {}", directory, e.toString());
       }
     }
   }

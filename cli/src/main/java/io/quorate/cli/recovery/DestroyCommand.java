@@ -100,8 +100,8 @@ public final class DestroyCommand extends Subcommand {
       out.println("group " + group + " is destroyed");
     }
     out.println(
-        "yours to delete, if any: backups, old object versions, the state machine's own files, and"
-            + " the data directories of former members, such as S3 replicas that were stopped");
+        "yours to delete, if any: backups, old object versions, an embedded state machine's files,"
+            + " and the data directories of former members, such as S3 replicas that were stopped");
     return 0;
   }
 

@@ -20,7 +20,8 @@ public final class MachineOptions {
           "The state machine class to run instead of the key-value store, or 'coordination' for"
               + " locks, elections, counters and maps. Its constructor may take a Path: the"
               + " directory <data-dir>/<group>+state/<node> in 'serve', and otherwise a temporary"
-              + " one. It is closed at the end if it is AutoCloseable.")
+              + " one. It must start empty, even if the directory has files. It is closed at the"
+              + " end if it is AutoCloseable.")
   private String machine = BUILT_IN;
 
   @Option(

@@ -114,12 +114,21 @@ public final class UserMachinesTest {
   }
 
   @Test
+  void secondInstanceDoesNotTouchADirectoryInUse() throws IOException {
+    try (UserMachines machines = load(OnDisk.class)) {
+      machines.create(group.config("n1"));
+      Files.writeString(state.resolve("file"), "data");
+
+      assertThatThrownBy(() -> machines.create(group.config("n1")))
+          .hasMessage(state + " is in use by this process. Stop that replica first");
+      assertThat(state.resolve("file")).hasContent("data");
+    }
+  }
+
+  @Test
   void closesRocksState() {
     try (UserMachines machines = load(InRocks.class)) {
       UserMachines.Instance first = machines.create(group.config("n1"));
-      assertThatThrownBy(() -> machines.create(group.config("n1")))
-          .hasMessageContainingAll("cannot be instantiated", "is in use");
-
       first.close();
 
       assertThatCode(() -> machines.create(group.config("n1"))).doesNotThrowAnyException();
