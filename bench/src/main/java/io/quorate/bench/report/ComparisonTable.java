@@ -168,7 +168,9 @@ final class ComparisonTable {
           if (row.has(metric)) {
             return valueCell(row, metric, winners.contains(row), failure);
           }
-          return metric == Metric.MONTHLY_COST && !results.reachesPricedRate(row)
+          return metric == Metric.MONTHLY_COST
+                  && row.has(Metric.IDLE_COST)
+                  && !results.reachesPricedRate(row)
               ? Cell.of("not reached", "value")
               : ABSENT;
         });

@@ -148,7 +148,10 @@ public record Results(
 
   /** Excludes reads, because prices are for commands. */
   private double commandRate(ResultRow row) {
-    return row.mean(Metric.PER_SECOND.steady(this)) * (100 - options.readPercent()) / 100;
+    // A contender that keeps up with --rate can measure a little less than that rate.
+    double offered = row.hasWarning(RunWarnings.RATE_MISSED) ? 0 : options.ratePerSecond();
+    double rate = Math.max(offered, row.mean(Metric.PER_SECOND.steady(this)));
+    return rate * (100 - options.readPercent()) / 100;
   }
 
   boolean isSweep() {

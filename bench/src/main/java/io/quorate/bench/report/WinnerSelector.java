@@ -155,7 +155,7 @@ final class WinnerSelector {
     if (leaders.size() > 1 && !metric.isExact()) {
       warnings.add(
           ReportNumberFormatter.joinWithAnd(leaders)
-              + " are tied, because a winner needs a lead of 10% that holds across the rounds.");
+              + " count as tied, because these runs do not establish a winner among them.");
     }
     FailureTolerance.caveat(results, results.rowsAt(at)).ifPresent(warnings::add);
     ResultRow best = ranking.rows().getFirst();

@@ -490,6 +490,14 @@ final class ComparisonReportTest {
   }
 
   @Test
+  void contenderThatKeepsUpHasThePriceOfTheOfferedRate() {
+    samples.options.ratePerSecond = 1_000;
+
+    assertThat(samples.add("raft", 999).report().summary())
+        .containsPattern("month at 1,000/s +\\$212\n");
+  }
+
+  @Test
   void readsDoNotCountAsAPricedRate() {
     samples.options.readPercent = 100;
 
