@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param error the half-width of the 95% confidence interval; infinite for a single run
  */
 public record MeanEstimate(double mean, double error) {
-  /** The relative error above which an interval says less than the values of the rounds. */
+  /** The relative error above which the range of the rounds is shown instead of an interval. */
   private static final double RELATIVE_ERROR_MAX = 0.3;
 
   /** The fewest rounds for an interval. With two, it is 13 times as wide as their difference. */
