@@ -51,9 +51,8 @@ public final class ClientErrorMapper {
   /** Returns the error for a rejected retry when an earlier attempt may still be applied. */
   static ConsensusException afterUnansweredAttempt(Refusal refusal) {
     return new Indeterminate(
-        "the command may have been applied because one attempt received no response."
-            + " Another attempt was rejected: "
-            + refusal.text());
+        refusal.text()
+            + ". Another attempt received no response, so the command may have been applied");
   }
 
   /**
