@@ -23,7 +23,7 @@ final class BackupManifestFormatter {
         + manifest.taken()
         + ", "
         + FormatUtils.formatBytes(manifest.sizeBytes())
-        + ", state machine "
+        + " of state, state machine "
         + FormatUtils.escapeControlCharacters(manifest.stateMachine())
         + " "
         + manifest.version();

@@ -40,8 +40,10 @@ import picocli.CommandLine.Option;
           + " group tolerates.",
       "Use --force-members if a majority of the replicas is permanently lost. It"
           + " makes one surviving replica the only member of the group. Writes that this"
-          + " replica did not receive are lost. If a backup is more recent, use"
-          + " 'quorate admin restore' instead.",
+          + " replica did not receive are lost. Stop all replicas first, and run it on the"
+          + " survivor only. Then start the survivor, check your data, and add empty members with"
+          + " 'quorate admin add'. If a backup is more recent, use 'quorate admin restore'"
+          + " instead.",
       RecoverCommand.HOW_TO_CHOOSE,
       "Use --moved or --copy on each stopped member if all addresses in the configuration have"
           + " changed. A moved group keeps its id. A copy gets an unrelated one, so that it can run"
