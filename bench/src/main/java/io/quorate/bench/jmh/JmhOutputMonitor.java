@@ -2,6 +2,7 @@
 
 package io.quorate.bench.jmh;
 
+import io.quorate.bench.report.MeanEstimate;
 import io.quorate.bench.Forwarding;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -118,7 +119,7 @@ final class JmhOutputMonitor {
           phase,
           started,
           current,
-          JmhResultTable.formatScore(result.getPrimaryResult().getScore()),
+          MeanEstimate.describe(result.getPrimaryResult().getScore()),
           result.getScoreUnit());
     }
   }

@@ -14,7 +14,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -52,7 +51,7 @@ final class JmhResultTable {
     for (RunResult result : shared) {
       cells
           .computeIfAbsent(label(result), label -> new HashMap<>())
-          .put(result.getParams().getParam("backend"), formatScore(scores(result)));
+          .put(result.getParams().getParam("backend"), MeanEstimate.describe(scores(result)));
     }
     List<List<String>> rows = new ArrayList<>();
     rows.add(TextTable.row("", backends));
@@ -74,16 +73,6 @@ final class JmhResultTable {
     return result.getBenchmarkResults().stream()
         .mapToDouble(group -> group.getPrimaryResult().getScore())
         .toArray();
-  }
-
-  /** Formats the mean of the scores, with its margin of error if there are several. */
-  static String formatScore(double... scores) {
-    MeanEstimate estimate = MeanEstimate.of(scores);
-    double score = estimate.mean();
-    String format = score >= 100 ? "%,.0f" : score >= 10 ? "%.1f" : score >= 0.1 ? "%.2f" : "%.2g";
-    return scores.length == 1
-        ? String.format(Locale.ROOT, format, score)
-        : String.format(Locale.ROOT, format + " ± " + format, score, estimate.error());
   }
 
   private static String variant(RunResult result) {
@@ -109,7 +98,10 @@ final class JmhResultTable {
     notes.add(
         groups == 1
             ? "Each score is from one group, so its margin of error is unknown."
-            : "Mean ± 95% confidence interval across " + groups + " separately started groups.");
+            : "Mean of "
+                + groups
+                + " separately started groups ± the 95% confidence interval, or (lowest to highest)"
+                + " if they are few or vary widely.");
     if (results.getFirst().getParams().getForks() == 0) {
       notes.add("Quick run: all backends shared one JVM. For results to publish, pass '-f 4'.");
     }

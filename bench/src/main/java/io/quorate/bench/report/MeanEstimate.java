@@ -50,6 +50,11 @@ public record MeanEstimate(double mean, double error) {
         mean, criticalT(degrees, 0.05) * Math.sqrt(StatUtils.variance(samples) / samples.length));
   }
 
+  /** Formats the mean and the spread of at least one sample, as the report shows them. */
+  public static String describe(double... samples) {
+    return of(samples).format("", samples).joined();
+  }
+
   /** Returns the two-sided critical value of Student's t-distribution. */
   static double criticalT(double degrees, double significance) {
     return new TDistribution(null, degrees).inverseCumulativeProbability(1 - significance / 2);

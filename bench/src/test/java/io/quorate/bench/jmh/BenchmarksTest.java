@@ -135,7 +135,9 @@ final class BenchmarksTest {
                 .filter(line -> line.startsWith("Result"))
                 .map(line -> line.replaceAll(".*backend=(\\w+).*", "$1")))
         .containsExactly("raft", "vsr", "vsr", "raft", "raft", "vsr");
-    assertThat(run.out).contains("across 3 separately").containsPattern("\\(us/op\\) +[0-9,.]+ ± ");
+    assertThat(run.out)
+        .contains("Mean of 3 separately")
+        .containsPattern("\\(us/op\\) +[0-9,.]+ [±(]");
     assertThat(new ObjectMapper().readTree(file.toFile()).at("/1/primaryMetric/rawData"))
         .hasSize(3);
   }
