@@ -15,7 +15,10 @@ import java.util.List;
  * Without a part that is not in brackets, the fault has no effect.
  */
 public enum FaultKind {
-  /** Cuts the power of a replica; it restarts when the fault ends. */
+  /**
+   * Stops a replica, which loses its unsynced writes and restarts when the fault ends. A crash at
+   * an even millisecond also closes its connections.
+   */
   CRASH("crash NODES [for TIME]", "crash"),
   /**
    * Cuts the power of a replica at its n-th I/O call after the fault starts, where n is {@code
