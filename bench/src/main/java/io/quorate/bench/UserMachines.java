@@ -5,20 +5,19 @@ package io.quorate.bench;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.disk.DataDirectory;
-import io.quorate.disk.files.DirectoryLock;
 import io.quorate.disk.files.DurableFiles;
 import io.quorate.node.QuorateConfig;
+import io.quorate.node.QuorateNode;
+import io.quorate.node.QuorateNode.Belonging;
 import io.quorate.rocksdb.RocksStateMachine;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
-import java.util.Queue;
+import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +34,7 @@ public final class UserMachines implements AutoCloseable {
   private static final String OPTION = "--machine";
 
   private final Constructor<?> constructor;
-  private final Queue<Instance> open = new ConcurrentLinkedQueue<>();
+  private final Set<Instance> open = ConcurrentHashMap.newKeySet();
 
   private UserMachines(Constructor<?> constructor) {
     this.constructor = constructor;
@@ -66,32 +65,35 @@ public final class UserMachines implements AutoCloseable {
     return List.of(constructor.getParameterTypes()).equals(List.of(Path.class));
   }
 
-  /**
-   * Returns {@code <data-dir>/<group>+state/<node>}, which is on the replica's volume. It is not
-   * below {@code <group>}, where tools take every directory for a replica. No group has a plus sign
-   * in its name.
-   */
-  public static Path directoryOf(QuorateConfig replica) {
-    Path group = Objects.requireNonNull(replica.dataDirectory().getParent());
-    return group.resolveSibling(replica.group() + "+state").resolve(replica.node().value());
-  }
-
-  /** Creates the state machine of a replica. Its directory is kept for the next start. */
+  /** Creates the state machine of a replica, which may have a {@link MachineDirectory}. */
   public Instance create(QuorateConfig replica) {
-    return register(new Instance(directoryOf(replica), false));
+    if (!takesDirectory(constructor)) {
+      return new Instance(null, null);
+    }
+    try {
+      // The constructor may clear the directory, and the replica locks its own only later.
+      MachineDirectory directory = MachineDirectory.open(replica);
+      return new Instance(directory.path(), directory);
+    } catch (StorageFault e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
   }
 
   /** Creates a state machine whose directory is deleted when it is closed. */
   public StateMachine createTemporary() {
+    if (!takesDirectory(constructor)) {
+      return new Instance(null, null).machine();
+    }
     Path directory = TempDirectories.parent().resolve("quorate-state-" + UUID.randomUUID());
     // A signal skips close(), and the directory can be as large as the state.
     Runtime.getRuntime().addShutdownHook(new Thread(() -> TempDirectories.delete(directory)));
-    return register(new Instance(directory, true)).machine();
-  }
-
-  private Instance register(Instance instance) {
-    open.add(instance);
-    return instance;
+    try {
+      DurableFiles.createDirectories(directory);
+    } catch (IOException e) {
+      throw new IllegalArgumentException(
+          DataDirectory.toStorageFault(directory, "create it", e).getMessage(), e);
+    }
+    return new Instance(directory, null).machine();
   }
 
   /** Closes the instances that are still open. */
@@ -102,63 +104,45 @@ public final class UserMachines implements AutoCloseable {
 
   /** One state machine, with its directory if it has one. */
   public final class Instance implements AutoCloseable {
-    private final Path directory;
-    private final boolean temporary;
-    private final StateMachine machine;
-    private final AtomicBoolean closed = new AtomicBoolean();
-    private @Nullable DirectoryLock lock;
+    private final @Nullable Path path;
 
-    private Instance(Path directory, boolean temporary) {
+    /** The lock on the path, or null if the path is temporary. */
+    private final @Nullable MachineDirectory directory;
+
+    private final StateMachine machine;
+    private volatile @Nullable QuorateNode replica;
+
+    private Instance(@Nullable Path path, @Nullable MachineDirectory directory) {
+      this.path = path;
       this.directory = directory;
-      this.temporary = temporary;
+      Object[] arguments = path == null ? new Object[0] : new Object[] {path};
       try {
-        this.machine = (StateMachine) UserClasses.instantiate(OPTION, constructor, arguments());
+        this.machine = (StateMachine) UserClasses.instantiate(OPTION, constructor, arguments);
       } catch (RuntimeException e) {
-        release(temporary);
+        release();
         throw e;
       }
-    }
-
-    private Object[] arguments() {
-      if (!takesDirectory(constructor)) {
-        return new Object[0];
-      }
-      try {
-        DurableFiles.createDirectories(directory);
-        if (!temporary) {
-          // The constructor may clear the directory, and the replica locks its own only later.
-          lock =
-              DirectoryLock.acquire(
-                  Objects.requireNonNull(directory.getParent()),
-                  directory.getFileName() + "+lock",
-                  holder ->
-                      new StorageFault(
-                          directory + " is in use by " + holder + ". Stop that replica first"));
-        }
-        return new Object[] {directory};
-      } catch (StorageFault e) {
-        throw new IllegalArgumentException(e.getMessage(), e);
-      } catch (IOException e) {
-        throw new IllegalArgumentException(
-            DataDirectory.toStorageFault(directory, "create it", e).getMessage(), e);
-      }
+      open.add(this);
     }
 
     public StateMachine machine() {
       return machine;
     }
 
-    /** Closes the machine once. A failure is only logged, because the log has all the data. */
-    @Override
-    public void close() {
-      close(temporary);
+    /** Makes {@link #close} delete the directory if this replica has been removed or destroyed. */
+    public void deleteWith(QuorateNode replica) {
+      this.replica = replica;
     }
 
-    private void close(boolean delete) {
-      if (closed.getAndSet(true)) {
+    /**
+     * Closes the machine once. A failure is only logged, because the log has all the data. A second
+     * caller waits, so that a shutdown hook does not exit in the middle of a deletion.
+     */
+    @Override
+    public synchronized void close() {
+      if (!open.contains(this)) {
         return;
       }
-      open.remove(this);
       try {
         if (machine instanceof AutoCloseable closeable) {
           closeable.close();
@@ -167,22 +151,22 @@ public final class UserMachines implements AutoCloseable {
         }
       } catch (Exception e) {
         LOG.warn("cannot close the state machine {}", machine.name(), e);
+      } finally {
+        release();
+        open.remove(this);
       }
-      release(delete);
     }
 
-    /** Closes the machine and deletes its directory. */
-    public void delete() {
-      close(/* delete= */ true);
-    }
-
-    private void release(boolean delete) {
-      try (var _ = lock) {
-        if (delete && takesDirectory(constructor)) {
-          DurableFiles.delete(directory);
+    private void release() {
+      QuorateNode node = replica;
+      try (directory) {
+        if (directory == null && path != null) {
+          DurableFiles.delete(path);
+        } else if (directory != null && node != null && node.belonging() == Belonging.REMOVED) {
+          directory.delete();
         }
-      } catch (IOException e) {
-        LOG.warn("cannot release {}, which is no longer needed: {}", directory, e.toString());
+      } catch (IOException | StorageFault e) {
+        LOG.warn("cannot release {}, which is no longer needed: {}", path, e.getMessage());
       }
     }
   }

@@ -2,8 +2,8 @@
 
 package io.quorate.bench.jmh;
 
-import io.quorate.bench.report.MeanEstimate;
 import io.quorate.bench.Forwarding;
+import io.quorate.bench.report.MeanEstimate;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;

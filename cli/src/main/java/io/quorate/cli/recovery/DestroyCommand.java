@@ -4,13 +4,12 @@ package io.quorate.cli.recovery;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
-import io.quorate.bench.UserMachines;
+import io.quorate.bench.MachineDirectory;
 import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.ConfigFileOptions;
 import io.quorate.cli.support.ConfirmationPrompt;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.core.group.GroupIdentity;
-import io.quorate.disk.files.DurableFiles;
 import io.quorate.node.GroupDestruction;
 import io.quorate.node.QuorateConfig;
 import java.io.IOException;
@@ -74,7 +73,7 @@ public final class DestroyCommand extends Subcommand {
         .destroyed()
         .forEach(member -> out.println(member + " has deleted its files and stopped"));
     if (node != null) {
-      DurableFiles.delete(UserMachines.directoryOf(settings));
+      MachineDirectory.delete(settings);
       out.println("the files of " + node + " are deleted");
     }
     result

@@ -74,8 +74,7 @@ final class ReplicaServer {
     if (replica.belonging() == QuorateNode.Belonging.REMOVED) {
       out.println(ReplicaMessages.removedLine(replica));
       ended = true;
-      replica.close();
-      running.machine().delete();
+      running.close();
       return 0;
     }
     if (fault != null) {
@@ -89,7 +88,9 @@ final class ReplicaServer {
   private Started start(UserMachines machines) {
     UserMachines.Instance machine = ArgumentUtils.parse("", () -> machines.create(config));
     try {
-      return new Started(QuorateNode.start(config, machine.machine()), machine);
+      QuorateNode replica = QuorateNode.start(config, machine.machine());
+      machine.deleteWith(replica);
+      return new Started(replica, machine);
     } catch (RuntimeException e) {
       machine.close();
       throw e;

@@ -137,7 +137,7 @@ final class ServedGroup {
   }
 
   private void start() {
-    release(/* deleteState= */ false);
+    release();
     modifiedMillis = file.toFile().lastModified();
     startedNanos = System.nanoTime();
     warned = false;
@@ -161,14 +161,17 @@ final class ServedGroup {
           "'http' and 'logging' are taken from the first file, and differ here. Use the same values"
               + " in all files");
     }
-    machine = ArgumentUtils.parse("", () -> context.machines().create(config));
+    UserMachines.Instance created =
+        ArgumentUtils.parse("", () -> context.machines().create(config));
+    machine = created;
     QuorateNode started;
     try {
-      started = context.host().start(config, machine.machine());
+      started = context.host().start(config, created.machine());
     } catch (RuntimeException e) {
-      closeMachine(/* delete= */ false);
+      closeMachine();
       throw e;
     }
+    created.deleteWith(started);
     node = started;
     halt = new CompletableFuture<>();
     started.onHalt(halt::complete);
@@ -182,7 +185,7 @@ final class ServedGroup {
     node = null;
     modifiedMillis = file.toFile().lastModified();
     context.host().stopAsFailed(halted.config().group(), reason);
-    closeMachine(/* delete= */ false);
+    closeMachine();
     fail(CommandException.failed(reason));
   }
 
@@ -200,12 +203,12 @@ final class ServedGroup {
 
   private void stop(State next, String message) {
     modifiedMillis = file.toFile().lastModified();
-    release(/* deleteState= */ next == State.REMOVED);
+    release();
     state = next;
     context.out().println(message);
   }
 
-  private void release(boolean deleteState) {
+  private void release() {
     node = null;
     if (metrics != null) {
       metrics.close();
@@ -213,19 +216,16 @@ final class ServedGroup {
     }
     if (group != null) {
       context.host().stop(group);
-      closeMachine(deleteState);
+      closeMachine();
       context.files().remove(group);
       group = null;
     }
   }
 
-  private void closeMachine(boolean delete) {
-    UserMachines.Instance stopped = machine;
-    machine = null;
-    if (stopped != null && delete) {
-      stopped.delete();
-    } else if (stopped != null) {
-      stopped.close();
+  private void closeMachine() {
+    if (machine != null) {
+      machine.close();
+      machine = null;
     }
   }
 

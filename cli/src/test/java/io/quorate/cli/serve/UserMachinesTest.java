@@ -182,17 +182,49 @@ public final class UserMachinesTest {
         .allSatisfy(each -> assertThat(each).doesNotExist());
   }
 
-  @Test
-  void destroyDeletesTheDirectoryOfAStoppedReplica() {
+  private void runAndStop() {
     try (UserMachines machines = load(OnDisk.class);
         QuorateNode node = group.start("n1", machines.create(group.config("n1")).machine())) {
       Await.value(node.log().submit(new byte[] {1}));
     }
     assertThat(state).exists();
+  }
+
+  @Test
+  void destroyDeletesTheDirectoryOfAStoppedReplica() {
+    runAndStop();
 
     CommandResult.on(group, "admin destroy --yes --node n1").assertSucceeds();
 
-    assertThat(state).doesNotExist();
+    assertThat(state.getParent()).doesNotExist();
+  }
+
+  @Test
+  void destroyReportsStateBehindALink() throws IOException {
+    Path volume = Files.createDirectory(directory.resolve("volume"));
+    Files.createDirectories(state.getParent());
+    Files.createSymbolicLink(state, volume);
+    runAndStop();
+
+    CommandResult result = CommandResult.on(group, "admin destroy --yes --node n1");
+
+    assertThat(result.code()).isEqualTo(1);
+    assertThat(result.err()).contains("kept " + volume.toRealPath());
+    assertThat(volume.resolve("file")).exists();
+  }
+
+  @Test
+  void destroyKeepsTheDirectoryOfAMachineThatIsStarting() {
+    runAndStop();
+    try (UserMachines machines = load(OnDisk.class)) {
+      machines.create(group.config("n1"));
+
+      CommandResult result = CommandResult.on(group, "admin destroy --yes --node n1");
+
+      assertThat(result.code()).isEqualTo(1);
+      assertThat(result.err()).contains(state + " is in use");
+      assertThat(state.resolve("file")).hasContent("open");
+    }
   }
 
   @Tag("full")
@@ -209,8 +241,20 @@ public final class UserMachinesTest {
     try (TestProcess server = serve(manyGroups)) {
       server.awaitLine("ready");
       CommandResult.on(group, "admin destroy --yes").assertSucceeds();
-      Await.until("the state is deleted", () -> Files.notExists(state));
+      Await.until("the state is deleted", () -> Files.notExists(state.getParent()));
     }
+  }
+
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void signalRightAfterDestroyStillDeletesTheDirectory(boolean manyGroups) {
+    try (TestProcess server = serve(manyGroups)) {
+      server.awaitLine("ready");
+      CommandResult.on(group, "admin destroy --yes").assertSucceeds();
+      var _ = server.terminate().awaitExit();
+    }
+    assertThat(state).doesNotExist();
   }
 
   @Tag("full")

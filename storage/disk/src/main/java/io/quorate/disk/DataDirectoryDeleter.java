@@ -78,13 +78,7 @@ public final class DataDirectoryDeleter {
         Files.deleteIfExists(path.resolve(name + ".new"));
       }
       DurableFiles.syncDirectory(path);
-      if (!kept.isEmpty()) {
-        throw new StorageFault(
-            "kept "
-                + String.join(", ", kept)
-                + ". Delete the files there, or only the link if another replica uses them, and"
-                + " try again");
-      }
+      requireEmpty(kept);
       Files.delete(deleting);
       DurableFiles.syncDirectory(path);
       Files.delete(path.resolve("lock"));
@@ -93,6 +87,27 @@ public final class DataDirectoryDeleter {
     }
     // This fails harmlessly for a mount point, and for a directory with other files.
     var _ = !Files.isSymbolicLink(path) && path.toFile().delete();
+  }
+
+  /**
+   * Deletes another directory of a replica, with the same care for links.
+   *
+   * @throws StorageFault if a link leads to data
+   */
+  public static void deleteTree(Path directory) throws IOException {
+    List<String> kept = new ArrayList<>();
+    deleteUnlessLinked(directory, kept);
+    requireEmpty(kept);
+  }
+
+  private static void requireEmpty(List<String> kept) {
+    if (!kept.isEmpty()) {
+      throw new StorageFault(
+          "kept "
+              + String.join(", ", kept)
+              + ". Delete the files there, or only the link if another replica uses them, and"
+              + " try again");
+    }
   }
 
   /**
