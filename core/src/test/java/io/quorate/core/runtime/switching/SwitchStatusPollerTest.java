@@ -25,10 +25,12 @@ final class SwitchStatusPollerTest {
 
   private final List<BackendSwitchRequest> requests = new ArrayList<>();
   private final List<ReplySink> sinks = new ArrayList<>();
+  private final List<String> calls = new ArrayList<>();
   private final Gateway peer =
       fake(
           Gateway.class,
           (_, method, arguments) -> {
+            calls.add(method.getName());
             if (method.getName().equals("ask")) {
               requests.add(BackendSwitchRequest.decode((byte[]) arguments[1]));
               sinks.add((ReplySink) arguments[2]);
@@ -121,6 +123,17 @@ final class SwitchStatusPollerTest {
     }
 
     assertThat(requests).hasSize(3);
+    assertThat(calls).filteredOn("skipBackoff"::equals).hasSize(3);
+  }
+
+  @Test
+  void onlyAnUrgentPollSkipsTheBackoff() {
+    poller.announce();
+    pollAt(0);
+    sinks.getLast().refused(0, Refusal.of(RefusalCode.NOT_READY, "the connection is down"));
+    List.of(0L, 1L, 61L).forEach(this::pollAt);
+
+    assertThat(calls).containsExactly("skipBackoff", "ask", "flush", "ask", "flush");
   }
 
   @Test

@@ -9,11 +9,13 @@ import io.quorate.core.lifecycle.Bootstrap;
 import io.quorate.core.lifecycle.LifecycleState;
 import io.quorate.core.lifecycle.StartRefusedException;
 import io.quorate.core.lifecycle.StartRefusedException.Reason;
+import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.sim.Backends;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +33,19 @@ class LifecycleScenariosTest extends BackendSwitchScenarioFixture {
   private static @Nullable Reason refusalOf(SimNode node) {
     StartRefusedException refusal = node.startRefusal();
     return refusal == null ? null : refusal.reason();
+  }
+
+  @Test
+  void servingDoesNotWaitForTheLockOfASwitch() {
+    startWithoutSwitches("raft");
+    ReplicaLifecycle lifecycle = s.leader().lifecycle();
+
+    // A resumed switch holds this lock while it waits for the environment, which serve holds.
+    synchronized (lifecycle) {
+      var served =
+          CompletableFuture.runAsync(lifecycle::onServing, Thread.ofPlatform().daemon()::start);
+      assertThat(served).succeedsWithin(TIMEOUT);
+    }
   }
 
   @ParameterizedTest
