@@ -9,7 +9,7 @@ import {faultsAt} from './script.js';
  */
 function lastFault(run, kind, name, ms) {
   const fault = run.faults.findLast(event => event.ms <= ms && event.what.includes(` ${kind} `) && event.what.includes(name));
-  return fault && {kind, fromMs: fault.ms, untilMs: ms + .001, needsLines: kind === 'isolate'}; // other links may be cut too
+  return fault && {fault, untilMs: ms + .001, needsLines: kind === 'isolate'}; // other links may be cut too
 }
 
 function serverMenu(run, {name}, ms, value) {

@@ -2,8 +2,8 @@
 // Connects the parts of the page.
 //
 // A session describes everything on screen: a script, the protocols shown, and the position in the
-// run. Its draft is text in the editor that has not been run. Every change opens a new session, so
-// an undo step or a URL only stores a session.
+// run. Its draft is text in the editor that has not been run, and it is typed if its script came
+// from there. Every change opens a new session, so an undo step or a URL only stores a session.
 import {actionsFor} from './actions.js';
 import {Course} from './course.js';
 import {$} from './dom.js';
@@ -137,7 +137,7 @@ async function open(next, {resume = false, keepsDraft = false, record = old => w
 }
 
 /** Opens a session whose script is the editor's text. */
-const runScript = next => open(next, {keepsDraft: true});
+const runScript = next => open({...next, typed: true}, {keepsDraft: true});
 
 /** Shows more of the current session, which is not a step for Undo. */
 const refresh = (changes, resume) => open({...snapshot(), ...changes}, {resume, keepsDraft: true, record: () => {}});

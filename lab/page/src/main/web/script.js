@@ -19,10 +19,11 @@ export function isEmptySandbox(script) {
   return withDuration(script, 0) === withDuration(emptySandbox(), 0);
 }
 
+const withoutTimes = text => text.toLowerCase().replace(/\s(after|for|by)\s+\S+/g, '').replace(/\s+/g, ' ').replace(' kill ', ' crash ');
+const isCausedBy = (event, line) => withoutTimes(event.what).startsWith(withoutTimes(line));
+
 function hasFired(line, runs, ms) {
-  const withoutTimes = text => text.toLowerCase().replace(/\s(after|for|by)\s+\S+/g, '').replace(/\s+/g, ' ').replace(' kill ', ' crash ');
-  return runs.some(run => run.events.some(event =>
-    event.kind === 'FAULT' && event.ms <= ms && withoutTimes(event.what).startsWith(withoutTimes(line))));
+  return runs.some(run => run.events.some(event => event.kind === 'FAULT' && event.ms <= ms && isCausedBy(event, line)));
 }
 
 /** Removes the narration and everything that the script would do after `ms`. */
@@ -37,15 +38,18 @@ export function truncate(script, runs, ms) {
 }
 
 /**
- * Ends the fault that started at `fromMs` by giving it a duration. Returns null if the script has
+ * Ends a fault of the leader or a follower by giving it a duration. Returns null if the script has
  * no such line without one.
  */
-export function endFault(script, {kind, fromMs, untilMs}) {
+export function endFault(script, {fault, untilMs}) {
   const lines = script.split('\n');
-  const open = new RegExp(`\\s(${kind === 'crash' ? 'crash|kill' : kind})\\s+(leader|follower)$`, 'i');
-  const index = lines.findIndex(line => open.test(line) && Math.abs(duration(line, 'at') - fromMs) < 1e-6);
+  const index = lines.findIndex(line => {
+    const [action] = /\s\S+\s+(leader|follower)$/i.exec(line) ?? [];
+    const hasStarted = /^when\s/i.test(line) ? isCausedBy(fault, line) : Math.abs(duration(line, 'at') - fault.ms) < 1e-6;
+    return action && hasStarted && withoutTimes(fault.what).includes(withoutTimes(action));
+  });
   if (index < 0) return null;
-  lines[index] += ` for ${Math.round((untilMs - fromMs) * 1000)}us`;
+  lines[index] += ` for ${Math.round((untilMs - fault.ms) * 1000)}us`;
   return lines.join('\n');
 }
 

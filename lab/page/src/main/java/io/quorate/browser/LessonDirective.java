@@ -47,7 +47,12 @@ record LessonDirective(ScriptLine line, Kind kind, String time, String text) {
 
   /** Likewise for the directives that a scenario without narration may have. */
   private static final String SETTING =
-      "#\\s*((run|without) *:.*|run (raft|vsr|paxos|s3)(,.*)?|without [a-z-]+)";
+      "#\\s*((run|without) *:.*|run (raft|vsr|paxos|s3)(,.*| (raft|vsr|paxos|s3).*)?|without"
+          + " [a-z-]+)";
+
+  /** Matches a step or an answer that is indented like the continuation of a text. */
+  private static final String INDENTED =
+      "# {3,}(- .*\\[.*]|point at:.*|(play to|ask at|until) [0-9][^ ]*:.*)";
 
   /**
    * Returns the directives of a file, and reports each comment that a lesson would lose. In a file
@@ -56,6 +61,10 @@ record LessonDirective(ScriptLine line, Kind kind, String time, String text) {
   static List<LessonDirective> read(List<ScriptLine> lines, Consumer<String> mistakes) {
     boolean hasNarration = lines.stream().anyMatch(line -> matches(line, NARRATION));
     boolean hasSettings = lines.stream().anyMatch(line -> matches(line, SETTING));
+    lines.stream()
+        .filter(line -> hasNarration && matches(line, INDENTED))
+        .map(line -> line.message("this line would continue the previous one. Indent it less"))
+        .forEach(mistakes);
     List<LessonDirective> directives = new ArrayList<>();
     for (ScriptLine comment : joinComments(lines)) {
       boolean isDirective =

@@ -163,6 +163,46 @@ class BrowserWorkTest {
   }
 
   @Test
+  void typedLessonOutlastsLaterVisits() throws Exception {
+    runMine();
+    page.loadInNewTab("#sandbox&ms=500");
+    page.choose(N1, "Crash");
+    page.loadInNewTab("#sandbox");
+    page.click("#undo");
+    page.click("#undo");
+    assertThat(page.script()).isEqualTo(MINE);
+  }
+
+  @Test
+  void changeAfterUndoKeepsTheUndoneText() throws Exception {
+    page.choose(N1, "Crash");
+    page.type("#script", UNFINISHED);
+    undo();
+    page.click("#heal");
+    undo();
+    undo();
+    assertThat(page.script()).isEqualTo(UNFINISHED);
+  }
+
+  @Test
+  void restartEndsOnlyTheCrashOfTheClickedServer() throws Exception {
+    page.type("#script", "# run: raft\ntime 2s\nclients 0\nat 1s crash leader\nat 1s crash n1\n");
+    page.press("#run");
+    page.seek(1_100);
+    page.choose(N1, "Restart");
+    assertThat(page.script()).contains("crash leader\n", "restart n1");
+  }
+
+  @Test
+  void restartEndsATriggeredCrashInEveryProtocol() throws Exception {
+    page.type("#script", "# run: raft\ntime 2s\nwhen an entry is committed crash leader\n");
+    page.press("#run");
+    page.seek(1_900);
+    page.choose(".server.down", "Restart");
+    assertThat(page.script()).contains("crash leader for ");
+  }
+
+  @Test
   void mistakesDisappearWithTheirText() throws Exception {
     page.type("#script", UNFINISHED);
     page.press("#run");

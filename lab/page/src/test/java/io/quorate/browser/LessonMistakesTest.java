@@ -60,6 +60,7 @@ class LessonMistakesTest {
           7  | # play to 690: It splits.    | "690" is not a valid duration
           7  | # play to 500ms: It splits.  | this step ends before it starts
           8  | #  It has two sides.         | "It" is not a lesson keyword
+          8  | #   play to 700ms: More.     | this line would continue the previous one
           9  | # ask at -1s: Can it?        | -1s is outside the scenario
           11 | # - No [raft n7 commits nothing] | this scenario has no server n7
           11 | # - No [vsr n1 commits]      | the condition is about vsr, but this scenario runs raft
@@ -104,9 +105,22 @@ class LessonMistakesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"# run raft", "# Title: Mine", "# play to 1s Text", "# without seal"})
+  @ValueSource(
+      strings = {
+        "# run raft",
+        "# run raft vsr",
+        "# Title: Mine",
+        "# play to 1s Text",
+        "# without seal"
+      })
   void onlyDirectiveOfAFileMayBeTheMistake(String line) {
     assertThat(Lesson.mistakes(line)).singleElement().asString().startsWith("line 1: expected");
+  }
+
+  @Test
+  void indentedAnswerDoesNotChangeThePreviousOne() {
+    assertThat(Lesson.mistakes(LESSON.replace("# until", "#   - Maybe [raft n2 commits]\n# until")))
+        .containsExactly("line 12: this line would continue the previous one. Indent it less");
   }
 
   @Test
