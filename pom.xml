@@ -79,7 +79,7 @@
     <assertj.version>3.27.7</assertj.version>
     <awssdk.version>2.61.10</awssdk.version>
     <bolt.version>1.6.12</bolt.version>
-    <chartjs.version>4.5.1</chartjs.version>
+    <chartjs.version>4.6.4</chartjs.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <commons-io.version>2.22.0</commons-io.version>
     <commons-math.version>3.6.1</commons-math.version>
