@@ -58,16 +58,23 @@ final class EarlyAdmissionScenariosTest {
     MemberChange addition = newLearner(s);
     replaced.loseDisk();
     SimDisk.Copy abandoned = replaced.disk().copy();
+    // The replica must lead within three seconds. Its backlog would then disqualify it.
     s.slowApply(slow, Duration.ofSeconds(1));
     s.puts(2, 20, 0);
     order(s.leader(), addition);
-    s.run(PAUSE);
+    s.run(Duration.ofMillis(100));
     s.cut(slow, replaced);
     replaced.loseDisk();
     replaced.start();
-    s.run(PAUSE);
-    long recorded = replaced.membership().directoryId();
-    assertThat(s.leader().membership().roster().holderOf(replaced.id())).isEqualTo(recorded);
+    s.until(
+        () -> {
+          long directory = replaced.membership().directoryId();
+          return s.leader().membership().roster().holderOf(replaced.id()) == directory
+              && !replaced.hasForgotten();
+        },
+        TIMEOUT,
+        "the leader records the replacement");
+    s.run(Duration.ofMillis(100));
     replaced.crash();
     SimDisk.Copy current = replaced.disk().copy();
     s.leader().order(new AdminCommand.TransferLeadership(slow.id()));
