@@ -85,7 +85,8 @@ final class AddressConnection extends SimGateway implements ReplicaConnector.Con
   @Override
   public void identify(long timeoutNanos, Consumer<@Nullable Identity> callback) {
     Target open = connected();
-    owner.identify(open == null ? owner.resolve(address) : open.node, timeoutNanos, callback);
+    SimNode node = open == null ? owner.resolve(address) : open.node;
+    owner.identify(node, expected, timeoutNanos, callback);
   }
 
   @Override

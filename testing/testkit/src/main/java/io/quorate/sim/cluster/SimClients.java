@@ -20,10 +20,11 @@ public final class SimClients {
 
   /** Makes {@link SimCluster#client(String, ClientOptions)} create such clients. */
   public static void useDiscovery(SimCluster cluster) {
-    cluster.useDirectories(name ->
-        locator(
-            new SimConnector(() -> cluster, name, Runnable::run).helpingIfStranded(),
-            addressesOf(cluster)));
+    cluster.useDirectories(name -> {
+      Map<NodeId, String> members = addressesOf(cluster);
+      var connector = new SimConnector(() -> cluster, name, Runnable::run);
+      return locator(connector.helpingIfStranded(members.values()), members);
+    });
   }
 
   /** Creates a remote client that is configured with the given members. */

@@ -7,12 +7,14 @@ import io.quorate.core.client.ReplicaConnector;
 import io.quorate.sim.net.SimNetwork;
 import io.quorate.sim.objectstore.SimBucket;
 import java.sql.Connection;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The network of one client that connects by address. */
@@ -27,7 +29,9 @@ final class SimConnector implements ReplicaConnector {
   /** The hosts of all addresses that the client was given or sent. */
   private final Set<String> learned = new TreeSet<>();
 
-  private boolean helpsIfStranded;
+  /** The hosts that the client was given, or null if it gets no help. */
+  private @Nullable Set<String> configured;
+
   private int balanced;
 
   /**
@@ -46,8 +50,8 @@ final class SimConnector implements ReplicaConnector {
    * find its group then. In that case only, the leader answers its next request for an identity, as
    * if an operator had pointed the host name at it.
    */
-  SimConnector helpingIfStranded() {
-    helpsIfStranded = true;
+  SimConnector helpingIfStranded(Collection<String> addresses) {
+    configured = addresses.stream().map(SimConnector::hostOf).collect(Collectors.toSet());
     return this;
   }
 
@@ -91,7 +95,11 @@ final class SimConnector implements ReplicaConnector {
   }
 
   /** Asks a machine for its identity. The request times out if there is no machine. */
-  void identify(@Nullable SimNode found, long timeoutNanos, Consumer<@Nullable Identity> callback) {
+  void identify(
+      @Nullable SimNode found,
+      ExpectedHistory expected,
+      long timeoutNanos,
+      Consumer<@Nullable Identity> callback) {
     CompletableFuture<@Nullable Identity> response = new CompletableFuture<>();
     var _ =
         response.thenAccept(identity -> {
@@ -102,7 +110,7 @@ final class SimConnector implements ReplicaConnector {
           deliver(() -> callback.accept(identity));
         });
     cluster().world().after(timeoutNanos, () -> response.complete(null));
-    SimNode node = isStranded() ? cluster().leader() : found;
+    SimNode node = isStranded(expected) ? cluster().leader() : found;
     if (node == null) {
       return;
     }
@@ -129,22 +137,32 @@ final class SimConnector implements ReplicaConnector {
         });
   }
 
-  /**
-   * Returns true if the client has never had the address of a member that leads it to the leader.
-   */
-  private boolean isStranded() {
-    SimNode leader = helpsIfStranded ? cluster().leader() : null;
-    if (leader == null || leader.isPaused()) {
+  /** Returns true if the client has no address that it may use and that leads it to the leader. */
+  private boolean isStranded(ExpectedHistory expected) {
+    SimNode leader = cluster().leader();
+    if (configured == null || leader == null || leader.isPaused()) {
       return false;
     }
-    for (SimNode node : cluster().nodes()) {
-      if (learned.contains(hostOf(node.location().address()))
-          && (node.equals(leader) || canReferTo(leader, node))) {
-        return false;
-      }
+    // A client must not use reported addresses before it knows its group.
+    List<SimNode> known = nodesAt(expected.current().id().isKnown() ? learned : configured);
+    // S3 replicas do not remember former addresses, so the client's error asks for the current
+    // ones.
+    boolean isOutdated =
+        expected.doubt() != null
+            && cluster().bucket() != null
+            && 2 * known.size() <= configured.size();
+    if (!isOutdated
+        && known.stream().anyMatch(node -> node.equals(leader) || canReferTo(leader, node))) {
+      return false;
     }
     cluster().world().coverage().hit("client.stranded");
     return true;
+  }
+
+  private List<SimNode> nodesAt(Set<String> hosts) {
+    return cluster().nodes().stream()
+        .filter(node -> hosts.contains(hostOf(node.location().address())))
+        .toList();
   }
 
   /** Decides from the injected faults, because a bug could make a replica misjudge its health. */
