@@ -132,7 +132,8 @@ record Claim(PeerState claimant, PeerState witness, Roster known) {
     long slot = known.view().slot();
     Roster own = claimant.roster();
     boolean witnessIsLater =
-        slot > directory().since() && (slot >= own.view().slot() || !own.members().has(name()));
+        directory().precedesChange(slot)
+            && (slot >= own.view().slot() || !own.members().has(name()));
     if (!directory().hasHeldName() || !witnessIsLater) {
       return new Unproven(
           name()

@@ -56,6 +56,14 @@ record LocalDirectory(long id, Origin origin, long replaces, boolean recorded, l
     return origin == Origin.JOINED && lastSlot < since;
   }
 
+  /**
+   * Returns true if this directory was admitted before the membership change at a slot. A leader
+   * that admits a replacement ahead of a change may give it the slot of that change.
+   */
+  boolean precedesChange(long slot) {
+    return origin == Origin.REPLACEMENT ? since <= slot : since < slot;
+  }
+
   /** Returns true if another directory has taken the name from this one. */
   boolean isDisplacedBy(@Nullable MemberDirectory holder) {
     return hasHeldName()

@@ -223,6 +223,20 @@ final class AdmissionTest {
   }
 
   @Test
+  void replacementStopsIfTheChangeThatItWasAdmittedAheadOfRemovesIt() {
+    long change = ++n1.lastSlot;
+    n1.replica.setBlockingChange(change);
+    TestDirectory next = replacement(N3, n1);
+    var _ = next.dial(n1);
+    assertThat(next.dial(n1)).isTrue();
+
+    n1.applyMembers(change, List.of(N1, N2));
+
+    assertThat(next.dial(n1)).isFalse();
+    assertThat(next.stopReason()).isEqualTo(StopReason.REMOVED);
+  }
+
+  @Test
   void restartedLeaderDoesNotTakeAnOldChangeForAPendingOne() {
     n1.commitSlot = 0;
     n1.replica.setBlockingChange(1);
