@@ -72,10 +72,6 @@ public final class DestroyCommand extends Subcommand {
     result
         .destroyed()
         .forEach(member -> out.println(member + " has deleted its files and stopped"));
-    if (node != null) {
-      MachineDirectory.delete(settings);
-      out.println("the files of " + node + " are deleted");
-    }
     result
         .remaining()
         .forEach((member, reason) ->
@@ -86,6 +82,11 @@ public final class DestroyCommand extends Subcommand {
                     + "). Unless it is already deleted or has joined a new group, stop it and run"
                     + " this command on its machine with --node "
                     + member));
+    // This can fail, and a second run no longer knows the remaining members.
+    if (node != null) {
+      MachineDirectory.delete(settings);
+      out.println("the files of " + node + " are deleted");
+    }
     if (!result.remaining().isEmpty()) {
       throw new IOException(
           "group %s is not completely deleted: %s did not confirm it"

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -82,6 +83,18 @@ public final class UserMachinesTest {
     }
   }
 
+  /** Blocks in {@code close}. */
+  public static final class Hanging extends EchoStateMachine implements AutoCloseable {
+    final CompletableFuture<Boolean> closing = new CompletableFuture<>();
+    final CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+
+    @Override
+    public void close() {
+      closing.complete(true);
+      Await.value(resumed);
+    }
+  }
+
   /** Has no constructor that a command can call. */
   public static final class Unusable extends EchoStateMachine {
     public Unusable(String directory) {
@@ -123,6 +136,20 @@ public final class UserMachinesTest {
           .hasMessage(state + " is in use by this process. Stop that replica first");
       assertThat(state.resolve("file")).hasContent("data");
     }
+  }
+
+  @Test
+  void shutdownDoesNotWaitForAMachineThatHangsInClose() {
+    UserMachines machines = load(Hanging.class);
+    UserMachines.Instance instance = machines.create(group.config("n1"));
+    Hanging hanging = (Hanging) instance.machine();
+    var first = CompletableFuture.runAsync(instance::close, Thread.ofPlatform().daemon()::start);
+    Await.value(hanging.closing);
+
+    machines.close();
+
+    assertThat(first).isNotDone();
+    hanging.resumed.complete(true);
   }
 
   @Test
@@ -191,8 +218,9 @@ public final class UserMachinesTest {
   }
 
   @Test
-  void destroyDeletesTheDirectoryOfAStoppedReplica() {
+  void destroyDeletesTheDirectoryOfAStoppedReplica() throws IOException {
     runAndStop();
+    Files.createSymbolicLink(state.resolve("current"), state.resolve("file"));
 
     CommandResult.on(group, "admin destroy --yes --node n1").assertSucceeds();
 

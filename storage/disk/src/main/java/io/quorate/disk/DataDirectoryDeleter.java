@@ -95,6 +95,8 @@ public final class DataDirectoryDeleter {
    * @throws StorageFault if a link leads to data
    */
   public static void deleteTree(Path directory) throws IOException {
+    // A link to a place within the directory leads nowhere after the first pass.
+    deleteUnlessLinked(directory, new ArrayList<>());
     List<String> kept = new ArrayList<>();
     deleteUnlessLinked(directory, kept);
     requireEmpty(kept);
