@@ -44,7 +44,7 @@ export function truncate(script, runs, ms) {
 export function endFault(script, {fault, untilMs}) {
   const lines = script.split('\n');
   const index = lines.findIndex(line => {
-    const [action] = /\s\S+\s+(leader|follower)$/i.exec(line) ?? [];
+    const [action] = /(\s(raft|vsr|paxos|s3))?\s\S+\s+(leader|follower)$/i.exec(line) ?? [];
     const hasStarted = /^when\s/i.test(line) ? isCausedBy(fault, line) : Math.abs(duration(line, 'at') - fault.ms) < 1e-6;
     return action && hasStarted && withoutTimes(fault.what).includes(withoutTimes(action));
   });

@@ -44,14 +44,12 @@ export class Work {
   undo(current) {
     this.past.pop();
     this.future.push(current);
-    this.#textId = Math.random();
     this.#saveSteps();
   }
 
   redo(current) {
     this.future.pop();
     this.past.push(current);
-    this.#textId = Math.random();
     this.#saveSteps();
   }
 
@@ -59,7 +57,8 @@ export class Work {
   store(session) {
     save('sessionStorage', 'session', session);
     if (isOwn(session)) save('localStorage', 'own-session', session);
-    if (isTyped(session)) this.#saveText(session); else this.#textId = Math.random();
+    if (isTyped(session)) this.#saveText(session);
+    if (session.draft === undefined) this.#textId = Math.random();
   }
 
   #saveText(session) {
@@ -68,6 +67,7 @@ export class Work {
   }
 
   #saveSteps() {
+    this.#textId = Math.random(); // each step may bring another text
     save('sessionStorage', 'steps', [this.past, this.future].map(steps => steps.slice(-STORED_STEPS_MAX)));
   }
 }

@@ -174,6 +174,18 @@ class BrowserWorkTest {
   }
 
   @Test
+  void newTabCanRestoreEachScriptThatWasRun() throws Exception {
+    runMine();
+    page.type("#script", MINE.replace("Mine", "Second"));
+    page.press("#run");
+    page.awaitText("#title", "Second");
+    page.loadInNewTab("#sandbox");
+    page.click("#undo");
+    undo();
+    assertThat(page.script()).isEqualTo(MINE);
+  }
+
+  @Test
   void changeAfterUndoKeepsTheUndoneText() throws Exception {
     page.choose(N1, "Crash");
     page.type("#script", UNFINISHED);
