@@ -12,7 +12,6 @@ import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.Network.Introduction;
 import io.quorate.node.plugin.Network.RemoteReplica;
-import java.sql.Connection;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;

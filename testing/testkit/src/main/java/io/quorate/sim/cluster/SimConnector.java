@@ -4,9 +4,9 @@ package io.quorate.sim.cluster;
 
 import io.quorate.core.client.ExpectedHistory;
 import io.quorate.core.client.ReplicaConnector;
+import io.quorate.core.group.GroupPast;
 import io.quorate.sim.net.SimNetwork;
 import io.quorate.sim.objectstore.SimBucket;
-import java.sql.Connection;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -14,7 +14,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The network of one client that connects by address. */
@@ -29,8 +28,8 @@ final class SimConnector implements ReplicaConnector {
   /** The hosts of all addresses that the client was given or sent. */
   private final Set<String> learned = new TreeSet<>();
 
-  /** The hosts that the client was given, or null if it gets no help. */
-  private @Nullable Set<String> configured;
+  /** The addresses that the client was given, or none if it gets no help. */
+  private List<String> configured = List.of();
 
   private int balanced;
 
@@ -46,12 +45,12 @@ final class SimConnector implements ReplicaConnector {
   }
 
   /**
-   * Random faults can replace all members before a client hears of a new one, and no client could
-   * find its group then. In that case only, the leader answers its next request for an identity, as
-   * if an operator had pointed the host name at it.
+   * Random faults can move or replace so many members that the manual leaves a client to the
+   * operator. Only then does the leader answer its next request for an identity, and confirm the
+   * given addresses, as if the operator had corrected them.
    */
   SimConnector helpingIfStranded(Collection<String> addresses) {
-    configured = addresses.stream().map(SimConnector::hostOf).collect(Collectors.toSet());
+    configured = List.copyOf(addresses);
     return this;
   }
 
@@ -110,7 +109,8 @@ final class SimConnector implements ReplicaConnector {
           deliver(() -> callback.accept(identity));
         });
     cluster().world().after(timeoutNanos, () -> response.complete(null));
-    SimNode node = isStranded(expected) ? cluster().leader() : found;
+    boolean helps = isStranded(expected);
+    SimNode node = helps ? cluster().leader() : found;
     if (node == null) {
       return;
     }
@@ -131,7 +131,9 @@ final class SimConnector implements ReplicaConnector {
                           replica.history(),
                           node.location().known(),
                           replica.announcedAddresses(),
-                          replica.past())))) {
+                          helps
+                              ? new GroupPast(replica.past().ancestorsKnown(), configured)
+                              : replica.past())))) {
             reply.accept(null);
           }
         });
@@ -139,30 +141,33 @@ final class SimConnector implements ReplicaConnector {
 
   /** Returns true if the client has no address that it may use and that leads it to the leader. */
   private boolean isStranded(ExpectedHistory expected) {
-    SimNode leader = cluster().leader();
-    if (configured == null || leader == null || leader.isPaused()) {
+    SimNode leader = configured.isEmpty() ? null : cluster().leader();
+    if (leader == null || leader.isPaused()) {
       return false;
     }
-    // A client must not use reported addresses before it knows its group.
-    List<SimNode> known = nodesAt(expected.current().id().isKnown() ? learned : configured);
-    // S3 replicas do not remember former addresses, so the client's error asks for the current
-    // ones.
-    boolean isOutdated =
-        expected.doubt() != null
-            && cluster().bucket() != null
-            && 2 * known.size() <= configured.size();
-    if (!isOutdated
-        && known.stream().anyMatch(node -> node.equals(leader) || canReferTo(leader, node))) {
-      return false;
+    boolean knowsGroup = expected.current().id().isKnown();
+    for (SimNode node : cluster().nodes()) {
+      if ((knowsGroup
+              ? learned.contains(hostOf(node.location().address()))
+              : canIdentifyGroup(node))
+          && (node.equals(leader) || canReferTo(leader, node))) {
+        return false;
+      }
     }
     cluster().world().coverage().hit("client.stranded");
     return true;
   }
 
-  private List<SimNode> nodesAt(Set<String> hosts) {
-    return cluster().nodes().stream()
-        .filter(node -> hosts.contains(hostOf(node.location().address())))
-        .toList();
+  /**
+   * A client without a group id asks only at its configured addresses, and needs a majority of them
+   * confirmed. An S3 replica remembers no former addresses beyond those in its file.
+   */
+  private boolean canIdentifyGroup(SimNode member) {
+    Set<String> confirmed = new TreeSet<>(member.process().addresses().listed().values());
+    cluster().nodes().forEach(node -> confirmed.add(node.location().address()));
+    confirmed.retainAll(configured);
+    return configured.contains(member.location().address())
+        && (cluster().bucket() == null || 2 * confirmed.size() > configured.size());
   }
 
   /** Decides from the injected faults, because a bug could make a replica misjudge its health. */
