@@ -66,7 +66,7 @@ final class KubernetesSampleTest {
     Pod first = start("orders-0");
     publish(first);
     Await.until(
-        () -> first.process.err().contains("waiting for a majority"), first.process::output);
+        () -> first.process.err().contains("waiting for the group id"), first.process::output);
     assertThat(probe(first, "/ready")).isEqualTo(503);
 
     bootstrapAndUpdate(List.of(first, start("orders-1"), start("orders-2")));
