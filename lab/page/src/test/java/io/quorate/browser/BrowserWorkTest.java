@@ -200,6 +200,7 @@ class BrowserWorkTest {
   void restartEndsOnlyTheCrashOfTheClickedServer() throws Exception {
     page.type("#script", "# run: raft\ntime 2s\nclients 0\nat 1s crash leader\nat 1s crash n1\n");
     page.press("#run");
+    page.awaitText("#title", "Custom scenario");
     page.seek(1_100);
     page.choose(N1, "Restart");
     assertThat(page.script()).contains("crash leader\n", "restart n1");
@@ -209,6 +210,7 @@ class BrowserWorkTest {
   void restartEndsATriggeredCrashInEveryProtocol() throws Exception {
     page.type("#script", "# run: raft\ntime 2s\nwhen an entry is committed crash leader\n");
     page.press("#run");
+    page.awaitText("#title", "Custom scenario");
     page.seek(1_900);
     page.choose(".server.down", "Restart");
     assertThat(page.script()).contains("crash leader for ");
