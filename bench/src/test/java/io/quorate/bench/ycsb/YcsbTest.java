@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.Vector;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,7 +33,9 @@ import site.ycsb.measurements.exporter.TextMeasurementsExporter;
 
 @ResourceLock("TempDirectories") // The groups of one JVM share their prefix.
 final class YcsbTest {
-  @TempDir private Path directory;
+  /** Has the logs of YCSB, to which a failure refers. */
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path directory;
 
   @Tag("slow")
   @ParameterizedTest
