@@ -21,25 +21,20 @@
     };
   }
 
-  // A logarithmic axis with labels and grid lines at 1, 2 and 5 times each power of ten.
+  // A logarithmic axis with ticks at 1, 2 and 5 times each power of ten. A range that is too narrow
+  // for two of them keeps the ticks of Chart.js.
   function logAxis(title) {
-    return axis(title, {
+    const plain = axis(title);
+    return {
+      ...plain,
       type: "logarithmic",
-      grid: { color: (context) => (context.tick?.label ? css("--grid") : "transparent") },
-      ticks: {
-        color: css("--quiet"),
-        maxRotation: 0,
-        autoSkip: false,
-        callback(value, index, ticks) {
-          const first = Number(String(value.toExponential()).charAt(0));
-          const decades = Math.log10(ticks[ticks.length - 1].value / ticks[0].value);
-          const wanted = decades > 2.5 ? [1] : [1, 2, 5];
-          return wanted.includes(first) && Math.abs(value / 10 ** Math.floor(Math.log10(value) + 1e-9) - first) < 1e-6
-            ? number.format(value)
-            : "";
-        },
+      ticks: { ...plain.ticks, callback: (value) => number.format(value) },
+      afterBuildTicks(scale) {
+        const wanted = scale.max / scale.min > 300 ? [1] : [1, 2, 5];
+        const round = scale.ticks.filter((tick) => wanted.includes(Number(tick.value.toExponential(6).split("e")[0])));
+        if (round.length >= 2) scale.ticks = round;
       },
-    });
+    };
   }
 
   // Scales percentiles by their number of nines, which spreads out the tail.
