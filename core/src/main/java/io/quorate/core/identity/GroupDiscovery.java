@@ -22,9 +22,14 @@ import org.jspecify.annotations.Nullable;
  * {@code docs/protocol/models/Creation.pml}.
  *
  * @param logged the last group id in the log of the replica, which may be unknown or outdated
+ * @param latest the last configuration in that log, committed or not
  */
 record GroupDiscovery(
-    MembershipRecord stored, IdentityReport own, GroupIdentity logged, PeerSurvey survey) {
+    MembershipRecord stored,
+    IdentityReport own,
+    GroupIdentity logged,
+    Configuration latest,
+    PeerSurvey survey) {
   /**
    * The next step.
    *
@@ -37,7 +42,7 @@ record GroupDiscovery(
     if (own.stage() == IdentityReport.Stage.OTHER) {
       return join();
     }
-    if (own.roster().members().voters().equals(List.of(own.node()))) {
+    if (isOnlyVoter(own.roster().members()) && isOnlyVoter(latest)) {
       return new Step(stored, null); // The only voter commits an id by itself.
     }
     IdentityReport creator = findCreator();
@@ -71,6 +76,10 @@ record GroupDiscovery(
               .formatted(logged));
     }
     return create();
+  }
+
+  private boolean isOnlyVoter(Configuration members) {
+    return members.voters().equals(List.of(own.node()));
   }
 
   private Step join() {

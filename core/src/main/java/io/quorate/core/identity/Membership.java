@@ -3,6 +3,7 @@
 package io.quorate.core.identity;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.Configuration;
@@ -225,8 +226,9 @@ public final class Membership {
       return false;
     }
     MembershipRecord before = record();
-    var step =
-        new GroupDiscovery(before, report(hasData, false, List.of()), loggedId, survey).decide();
+    IdentityReport own = report(hasData, false, List.of());
+    Configuration latest = requireNonNullElse(latestConfiguration, configuration());
+    var step = new GroupDiscovery(before, own, loggedId, latest, survey).decide();
     if (!step.record().equals(before)) {
       store.write(step.record());
     }

@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
+import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.protocol.StopReason;
 import java.util.ArrayList;
@@ -121,6 +122,17 @@ final class GroupDiscoveryTest {
     settle(GROUP, n1, n2, n3);
     assertThat(n1.dial(n2)).isTrue();
     assertThat(n3.stopReason()).isEqualTo(StopReason.DATA_LOST);
+  }
+
+  @Test
+  void onlyVoterAsksForTheIdIfItsLogHasPromotedAnother() {
+    n1.applyMembers(5, List.of(N1), N2);
+    settle(GROUP, n1);
+    assertThat(n1.replica.awaitsGroupId()).as("it can commit an id by itself").isTrue();
+
+    n1.replica.setLatestConfiguration(Configuration.ofVoters(List.of(N1, N2)));
+    settle(GROUP, n1);
+    assertThat(n1.replica.identity()).isEqualTo(GROUP);
   }
 
   @Test
