@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the result type
  */
 final class RetryingCall<T> extends PendingCall<T> implements ReplySink, ClientTimer.Task {
-  /** A longer pause after a hung replica would keep the call from a working one for too long. */
+  /** A longer wait for a hung replica would keep the call from a working one for too long. */
   private static final int BACKOFF_DOUBLINGS_MAX = 2;
 
   /** Sends the call to a replica. */
@@ -117,7 +117,7 @@ final class RetryingCall<T> extends PendingCall<T> implements ReplySink, ClientT
         kind == CallKind.READ_ANYWHERE
             ? scheduler.router().readReplica()
             : scheduler.router().leader();
-    long timeoutAtNanos = nowNanos + scheduler.attemptTimeoutNanos();
+    long timeoutAtNanos;
     long number;
     synchronized (this) {
       if (failed || future.hasOutcome()) {
@@ -129,6 +129,7 @@ final class RetryingCall<T> extends PendingCall<T> implements ReplySink, ClientT
       }
       target = node;
       sentNanos = nowNanos;
+      timeoutAtNanos = nowNanos + attemptTimeoutNanos(node);
       dueNanos = timeoutAtNanos;
       inFlight = true;
       unresolvedSends++;
@@ -142,6 +143,17 @@ final class RetryingCall<T> extends PendingCall<T> implements ReplySink, ClientT
       // Sending can fail locally, for example if the JVM is out of memory.
       refused(number, Refusal.of(RefusalCode.INDETERMINATE, "failed to send the request: " + e));
     }
+  }
+
+  /**
+   * Backs off exponentially, because each attempt may add a log entry, which would make an
+   * overloaded group even slower. Hung replicas must not use up the time before all were tried.
+   */
+  private long attemptTimeoutNanos(NodeId node) {
+    boolean searching =
+        !node.equals(lastTimedOut) && timeouts < scheduler.router().nodes().size() - 1;
+    int doublings = Math.min(timeouts, searching ? 1 : BACKOFF_DOUBLINGS_MAX);
+    return scheduler.attemptTimeoutNanos() << doublings;
   }
 
   /** Sends a call that has waited in its queue. */
@@ -202,25 +214,18 @@ final class RetryingCall<T> extends PendingCall<T> implements ReplySink, ClientT
   }
 
   private void onAttemptTimeout(long number) {
-    long pause;
     String text;
     synchronized (this) {
       if (number != attempt || future.hasOutcome() || kind == CallKind.COMMAND_ONCE) {
         return; // A COMMAND_ONCE call is never resent, so it keeps waiting until its deadline.
       }
-      // Back off exponentially. Each attempt may add a log entry, which would make an overloaded
-      // group even slower. Hung replicas must not use up the time before the others are tried.
       NodeId node = Objects.requireNonNull(target);
-      boolean searching =
-          !node.equals(lastTimedOut) && timeouts < scheduler.router().nodes().size() - 1;
-      int doublings = Math.min(timeouts, searching ? 1 : BACKOFF_DOUBLINGS_MAX);
-      pause = scheduler.attemptTimeoutNanos() * ((1L << doublings) - 1);
       timeouts++;
       lastTimedOut = node;
       text = "timed out waiting for a response from " + scheduler.router().address(node);
       errors = errors.withTimeout(node, text);
     }
-    retry(number, Refusal.of(RefusalCode.INDETERMINATE, text), pause);
+    retry(number, Refusal.of(RefusalCode.INDETERMINATE, text));
   }
 
   @Override
@@ -270,7 +275,7 @@ final class RetryingCall<T> extends PendingCall<T> implements ReplySink, ClientT
       }
     }
     if (failure == null) {
-      retry(tag, refusal, 0);
+      retry(tag, refusal);
       return;
     }
     if (action == RefusalAction.SKIP) {
@@ -281,7 +286,7 @@ final class RetryingCall<T> extends PendingCall<T> implements ReplySink, ClientT
     future.setFailure(failure);
   }
 
-  private void retry(long tag, Refusal refusal, long minDelayNanos) {
+  private void retry(long tag, Refusal refusal) {
     RefusalAction action = RefusalAction.of(refusal);
     long now = scheduler.nowNanos();
     synchronized (this) {
@@ -294,7 +299,7 @@ final class RetryingCall<T> extends PendingCall<T> implements ReplySink, ClientT
       if (refusal.code() == RefusalCode.NOT_LEADER && refusal.leader() == null) {
         timeouts = 0; // The call waits for an election, not for a slow leader.
       }
-      long pause = minDelayNanos + action.pauseNanos(backoff);
+      long pause = action.pauseNanos(backoff);
       boolean elsewhere = action.failsOver() && failOver(refusal.leader());
       if (elsewhere && action == RefusalAction.REDIRECT && backoff.trySkip()) {
         pause = 0;

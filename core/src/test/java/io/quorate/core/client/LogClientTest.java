@@ -772,6 +772,19 @@ class LogClientTest {
   }
 
   @Test
+  void slowClientFollowsARedirectThatTakesLongerThanTheFirstAttempt() {
+    CompletableFuture<Receipt> receipt = client.submitIdempotent(bytes("a"));
+    host.advance(3_000);
+    replicas.at("n1").takeOne().reject(RefusalCode.NOT_LEADER, NodeId.of("n3"));
+    host.advance(2_000);
+    replicas.at("n2").takeOne().reject(RefusalCode.NOT_LEADER, NodeId.of("n3"));
+    host.advance(1);
+
+    replicas.at("n3").takeOne().reply("A");
+    assertThat(receipt).isCompleted();
+  }
+
+  @Test
   void atMostOneKeepAliveIsInFlight() {
     open(7, new SessionOptions(SessionOptions.Order.SUBMISSION, Duration.ofSeconds(3)));
     host.advance(29_000);
