@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -111,9 +110,7 @@ public final class UserMachines implements AutoCloseable {
     private final @Nullable MachineDirectory directory;
 
     private final StateMachine machine;
-    private final AtomicBoolean closed = new AtomicBoolean();
     private volatile @Nullable QuorateNode replica;
-    private boolean released; // Guarded by this.
 
     private Instance(@Nullable Path path, @Nullable MachineDirectory directory) {
       this.path = path;
@@ -137,12 +134,13 @@ public final class UserMachines implements AutoCloseable {
       this.replica = replica;
     }
 
-    /** Closes the machine once. A failure is only logged, because the log has all the data. */
+    /**
+     * Closes the machine once. A failure is only logged, because the log has all the data. A second
+     * caller waits, so that a shutdown hook does not exit before the machine's files are deleted.
+     */
     @Override
-    public void close() {
-      if (closed.getAndSet(true)) {
-        // A shutdown hook must finish the deletion, but must not wait for the user's code.
-        release();
+    public synchronized void close() {
+      if (!open.contains(this)) {
         return;
       }
       try {
@@ -155,14 +153,11 @@ public final class UserMachines implements AutoCloseable {
         LOG.warn("cannot close the state machine {}", machine.name(), e);
       } finally {
         release();
+        open.remove(this);
       }
     }
 
-    private synchronized void release() {
-      if (released) {
-        return;
-      }
-      released = true;
+    private void release() {
       QuorateNode node = replica;
       try (directory) {
         if (directory == null && path != null) {
@@ -173,7 +168,6 @@ public final class UserMachines implements AutoCloseable {
       } catch (IOException | StorageFault e) {
         LOG.warn("cannot release {}, which is no longer needed: {}", path, e.getMessage());
       }
-      open.remove(this);
     }
   }
 }

@@ -139,17 +139,18 @@ public final class UserMachinesTest {
   }
 
   @Test
-  void shutdownDoesNotWaitForAMachineThatHangsInClose() {
+  void shutdownWaitsForAMachineThatIsClosing() {
     UserMachines machines = load(Hanging.class);
     UserMachines.Instance instance = machines.create(group.config("n1"));
     Hanging hanging = (Hanging) instance.machine();
-    var first = CompletableFuture.runAsync(instance::close, Thread.ofPlatform().daemon()::start);
+    Thread.ofPlatform().daemon().start(instance::close);
     Await.value(hanging.closing);
 
-    machines.close();
+    Thread hook = Thread.ofPlatform().daemon().start(machines::close);
 
-    assertThat(first).isNotDone();
+    Await.until(() -> hook.getState() == Thread.State.BLOCKED, () -> "the shutdown did not wait");
     hanging.resumed.complete(true);
+    Await.until(() -> !hook.isAlive(), () -> "the shutdown did not end");
   }
 
   @Test
