@@ -46,8 +46,8 @@ final class SimConnector implements ReplicaConnector {
 
   /**
    * Random faults can move or replace so many members that the manual leaves a client to the
-   * operator. Only then does the leader answer its next request for an identity, and confirm the
-   * given addresses, as if the operator had corrected them.
+   * operator. Only then does the leader answer its next request for an identity, and on S3 confirm
+   * the given addresses, as if the operator had corrected them.
    */
   SimConnector helpingIfStranded(Collection<String> addresses) {
     configured = List.copyOf(addresses);
@@ -131,7 +131,7 @@ final class SimConnector implements ReplicaConnector {
                           replica.history(),
                           node.location().known(),
                           replica.announcedAddresses(),
-                          helps
+                          helps && cluster().bucket() != null
                               ? new GroupPast(replica.past().ancestorsKnown(), configured)
                               : replica.past())))) {
             reply.accept(null);
