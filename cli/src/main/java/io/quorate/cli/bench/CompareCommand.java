@@ -248,8 +248,8 @@ public final class CompareCommand extends Subcommand {
       names = "--fault-matrix",
       negatable = true,
       description =
-          "Add the simulated results of 'quorate faults' (default: only with the default backends"
-              + " and workload).")
+          "Add the simulated results of 'quorate faults' (default: only with the default backends,"
+              + " workload and setup).")
   private @Nullable Boolean faultMatrix;
 
   @Option(names = "--verbose", description = "Print all metrics and detailed progress.")
