@@ -34,8 +34,8 @@ public interface ApplyContext {
    * decreases, and is the only time source that a state machine may use.
    *
    * <p>It stays close to accurate wall clocks, and advances within one percent of real time even if
-   * they are adjusted. It may jump forward on a leader change, if the new leader's clock was ahead
-   * when that replica started.
+   * they are adjusted. It may jump forward when the {@link #epoch} changes, normally by at most a
+   * second, because the new leader's time can be ahead of the old one's.
    */
   long timeNanos();
 
