@@ -75,6 +75,13 @@ record GroupDiscovery(
                   + " that has its file, or set group-id to the id that the group last had")
               .formatted(logged));
     }
+    if (isOnlyVoter(own.roster().members())) {
+      // An id that this replica created alone could differ from that of the new voters.
+      return new Step(
+          stored,
+          "the group stopped while it was adding a voter. If this persists, set the same group-id"
+              + " on all members");
+    }
     return create();
   }
 

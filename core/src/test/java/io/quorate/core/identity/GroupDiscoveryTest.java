@@ -131,6 +131,10 @@ final class GroupDiscoveryTest {
     assertThat(n1.replica.awaitsGroupId()).as("it can commit an id by itself").isTrue();
 
     n1.replica.setLatestConfiguration(Configuration.ofVoters(List.of(N1, N2)));
+    settle(GroupIdentity.UNKNOWN, n1);
+    assertThat(n1.report().acceptedList()).isZero();
+    assertThat(n1.replica.waitReason()).contains("adding a voter", "group-id");
+
     settle(GROUP, n1);
     assertThat(n1.replica.identity()).isEqualTo(GROUP);
   }
