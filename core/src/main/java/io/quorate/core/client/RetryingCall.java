@@ -385,11 +385,9 @@ final class RetryingCall<T> extends PendingCall<T> implements ReplySink, ClientT
     }
   }
 
-  /**
-   * Returns true if the first attempt of a call that has expired or was cancelled is unanswered.
-   */
+  /** Returns true if the last attempt of a call that has expired or was cancelled is unanswered. */
   private boolean isAbandoned() {
-    return attempt == 1 && inFlight && !ended;
+    return inFlight && !ended;
   }
 
   /** Sends later calls elsewhere if the replica still has not served this abandoned one. */

@@ -785,6 +785,19 @@ class LogClientTest {
   }
 
   @Test
+  void callThatEndsDuringARetryLeavesTheHungReplica() {
+    CompletableFuture<Receipt> receipt = client.submitIdempotent(bytes("a"));
+    host.advance(3_000);
+    receipt.cancel(false);
+    host.advance(2_500);
+    assertThat(replicas.at("n2").take()).hasSize(1);
+
+    client.submitIdempotent(bytes("b"));
+
+    assertThat(replicas.at("n3").takeOne().payload()).isEqualTo("b");
+  }
+
+  @Test
   void atMostOneKeepAliveIsInFlight() {
     open(7, new SessionOptions(SessionOptions.Order.SUBMISSION, Duration.ofSeconds(3)));
     host.advance(29_000);
