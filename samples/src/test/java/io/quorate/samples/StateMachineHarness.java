@@ -33,11 +33,6 @@ public final class StateMachineHarness {
     return Json.read(context.apply(machine, Json.write(command)), result);
   }
 
-  /** Activates the state machine's version. */
-  public void upgrade() {
-    context.upgrade(machine);
-  }
-
   /** Runs a query and returns its result. */
   public <T> T query(Object query, Class<T> result) {
     return Json.read(

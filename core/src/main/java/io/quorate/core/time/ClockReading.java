@@ -9,11 +9,17 @@ import io.quorate.core.protocol.ProtocolMessage;
  * handles it without involving the backend.
  *
  * @param wallNanos the sender's vote on the time
- * @param consensusNanos the sender's estimate of consensus time
+ * @param consensusNanos the sender's consensus time if it leads, otherwise {@link #NOT_LEADING}
  * @param mayOvertake copied from the message that follows, so that both share a frame; not encoded
  */
 public record ClockReading(long wallNanos, long consensusNanos, boolean mayOvertake)
     implements ProtocolMessage {
+  static final long NOT_LEADING = 0;
+
+  boolean isFromLeader() {
+    return consensusNanos != NOT_LEADING;
+  }
+
   @Override
   public String name() {
     return "ClockReading";

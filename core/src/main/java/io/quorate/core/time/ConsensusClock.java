@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * from a majority.
  */
 public final class ConsensusClock {
+  /** A group that is behind the majority's time by at most this much catches up gradually. */
+  public static final long LAG_MAX_NANOS = 5_000_000_000L;
+
   /** The entries with which a group is created have a time close to zero. */
   private static final long UNSET_BELOW_NANOS = 1_000_000_000;
 
@@ -38,10 +41,12 @@ public final class ConsensusClock {
   private final Voters voters;
   private final long toleranceNanos;
   private final PeerClocks peers = new PeerClocks();
-  private final SlewingClock time;
 
   /** The wall clock without its jumps since the start. */
   private final SlewingClock steadyWall;
+
+  /** On a replica that does not lead, this is ahead of consensus time by the leader's lag. */
+  private SlewingClock time;
 
   /** The time that {@link #time} approaches, as an offset from the monotonic clock. */
   private OptionalLong targetOffset = OptionalLong.empty();
@@ -52,7 +57,12 @@ public final class ConsensusClock {
   private boolean isSet;
   private boolean hasOtherVoters;
   private boolean agreed;
+  private boolean leading;
   private long ledEpoch = -1;
+
+  /** Later queries and commands must not see an earlier time. */
+  private long lastQueryNanos;
+
   private long nextVoteNanos = Long.MIN_VALUE;
 
   /**
@@ -84,14 +94,21 @@ public final class ConsensusClock {
    * @param minNanos the consensus time of the applied state
    */
   public synchronized long timeNanos(Now reading, long minNanos) {
-    long timeNanos = advance(reading, minNanos);
-    return isSet ? timeNanos : reading.wallNanos();
+    long timeNanos = withLeaderLag(advance(reading, minNanos), minNanos, reading.monotonicNanos());
+    if (!isSet) {
+      return reading.wallNanos();
+    }
+    lastQueryNanos = timeNanos;
+    return timeNanos;
   }
 
   /** Returns the reading to send to a peer. */
   public synchronized ClockReading readingForPeer(Now reading, boolean mayOvertake) {
     long timeNanos = advance(reading, 0);
-    return new ClockReading(ownVote(reading, timeNanos), timeNanos, mayOvertake);
+    long consensusNanos = leading ? timeNanos : ClockReading.NOT_LEADING;
+    var own = new ClockReading(ownVote(reading, timeNanos), consensusNanos, mayOvertake);
+    peers.recordIfLeading(own, reading.monotonicNanos());
+    return own;
   }
 
   /** Records a peer's reading. It counts from the next turn of the replica loop. */
@@ -121,15 +138,17 @@ public final class ConsensusClock {
       } else if (targetOffset.isPresent()) {
         timeNanos = advanceTo(targetOffset.getAsLong() + nowNanos);
       }
+      timeNanos = withLeaderLag(timeNanos, minNanos, nowNanos);
     }
     return timeNanos == reading.wallNanos() ? reading : new Now(nowNanos, timeNanos);
   }
 
   /** Keeps the time of a turn if the replica became the leader in it. */
   public synchronized void endTurn(Now turn, RoleChange role) {
-    if (role.role() == Role.LEADER && role.epoch() != ledEpoch) {
+    leading = role.role() == Role.LEADER;
+    if (leading && role.epoch() != ledEpoch) {
       ledEpoch = role.epoch();
-      time.advanceTo(turn.wallNanos());
+      time = new SlewingClock(turn.wallNanos(), turn.monotonicNanos());
       isSet = true;
     }
   }
@@ -154,7 +173,17 @@ public final class ConsensusClock {
     } else {
       time.run(nowNanos);
     }
-    return advanceTo(minNanos);
+    return advanceTo(Math.max(minNanos, lastQueryNanos));
+  }
+
+  /**
+   * Subtracts the lag of the last leader, which delayed readings can cause even if all clocks are
+   * right. Catching up at once would shorten the timers that this leader has started.
+   */
+  private long withLeaderLag(long timeNanos, long minNanos, long nowNanos) {
+    long lagNanos = peers.leaderLagNanos(timeNanos, nowNanos);
+    long floorNanos = Math.max(minNanos, lastQueryNanos);
+    return lagNanos > LAG_MAX_NANOS ? timeNanos : Math.max(floorNanos, timeNanos - lagNanos);
   }
 
   private long advanceTo(long minNanos) {

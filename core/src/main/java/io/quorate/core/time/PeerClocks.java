@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The latest clock reading of each peer, advanced by the local monotonic clock. A delayed message
@@ -20,9 +21,18 @@ final class PeerClocks {
   /** For this long, an earlier reading is taken for a message that was overtaken. */
   private static final long REORDER_NANOS = 1_000_000_000;
 
-  private record Sample(ClockReading reading, long receivedNanos) {}
+  private record Sample(ClockReading reading, long receivedNanos) {
+    boolean isExpired(long nowNanos) {
+      return nowNanos - receivedNanos > SAMPLE_TTL_NANOS;
+    }
+
+    long consensusTime(long nowNanos) {
+      return reading.consensusNanos() + (nowNanos - receivedNanos);
+    }
+  }
 
   private final Map<NodeId, Sample> samples = new LinkedHashMap<>();
+  private @Nullable Sample lastLeader;
 
   void record(NodeId peer, ClockReading reading, long nowNanos) {
     Sample known = samples.get(peer);
@@ -32,12 +42,20 @@ final class PeerClocks {
             && reading.wallNanos() < known.reading.wallNanos();
     if (!delayed) {
       samples.put(peer, new Sample(reading, nowNanos));
+      recordIfLeading(reading, nowNanos);
+    }
+  }
+
+  /** Keeps a leader's reading, which may be this replica's own, for {@link #leaderLagNanos}. */
+  void recordIfLeading(ClockReading reading, long nowNanos) {
+    if (reading.isFromLeader()) {
+      lastLeader = new Sample(reading, nowNanos);
     }
   }
 
   /** Drops the expired samples, and adds the wall clocks of the remaining voters. */
   void addVotes(LongStream.Builder votes, Predicate<NodeId> isVoter, long nowNanos) {
-    samples.values().removeIf(sample -> nowNanos - sample.receivedNanos > SAMPLE_TTL_NANOS);
+    samples.values().removeIf(sample -> sample.isExpired(nowNanos));
     samples.forEach((peer, sample) -> {
       if (isVoter.test(peer)) {
         votes.add(sample.reading.wallNanos() + (nowNanos - sample.receivedNanos));
@@ -45,10 +63,22 @@ final class PeerClocks {
     });
   }
 
-  OptionalLong consensusTime(NodeId peer, long nowNanos) {
-    Sample sample = samples.get(peer);
-    return sample == null
+  OptionalLong consensusTime(NodeId leader, long nowNanos) {
+    Sample sample = samples.get(leader);
+    return sample == null || !sample.reading.isFromLeader()
         ? OptionalLong.empty()
-        : OptionalLong.of(sample.reading.consensusNanos() + (nowNanos - sample.receivedNanos));
+        : OptionalLong.of(sample.consensusTime(nowNanos));
+  }
+
+  /**
+   * Returns how far the last leader's time is behind {@code timeNanos}, or 0 if that is unknown. A
+   * delayed reading exaggerates the lag, so it is limited to the lag behind the leader's own clock.
+   */
+  long leaderLagNanos(long timeNanos, long nowNanos) {
+    if (lastLeader == null || lastLeader.isExpired(nowNanos)) {
+      return 0;
+    }
+    long behindOwnClock = lastLeader.reading.wallNanos() - lastLeader.reading.consensusNanos();
+    return Math.max(0, Math.min(timeNanos - lastLeader.consensusTime(nowNanos), behindOwnClock));
   }
 }

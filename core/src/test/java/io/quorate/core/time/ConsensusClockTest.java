@@ -25,6 +25,7 @@ final class ConsensusClockTest {
   private static final NodeId N3 = NodeId.of("n3");
   private static final List<NodeId> THREE = List.of(N1, N2, N3);
   private static final RoleChange CANDIDATE = new RoleChange(Role.CANDIDATE, 1, null, "");
+  private static final long DELAY = 1_300_000_000;
 
   private record Voters(@Nullable List<NodeId> replicas, OptionalLong store)
       implements ConsensusClock.Voters {
@@ -50,7 +51,21 @@ final class ConsensusClockTest {
   }
 
   private void hear(NodeId peer, long wallNanos) {
-    clock.onReading(peer, new ClockReading(wallNanos + nanos, WEEK_AGO + nanos, false), nanos);
+    clock.onReading(
+        peer, new ClockReading(wallNanos + nanos, ClockReading.NOT_LEADING, false), nanos);
+  }
+
+  private void hearLeader(NodeId peer, long wallNanos, long consensusNanos) {
+    clock.onReading(
+        peer, new ClockReading(wallNanos + nanos, consensusNanos + nanos, false), nanos);
+  }
+
+  /** Runs a turn that ends with this replica as the leader, and returns it like takeoverTime. */
+  private long lead(long epoch) {
+    var leader = new RoleChange(Role.LEADER, epoch, N1, "");
+    Now turn = clock.beginTurn(now(), 0, leader);
+    clock.endTurn(turn, leader);
+    return turn.wallNanos() - nanos;
   }
 
   /** Returns the time with which the replica would lead, less the time since its start. */
@@ -106,6 +121,66 @@ final class ConsensusClockTest {
     assertThat(takeoverTime()).isEqualTo(WEEK_AGO);
     nanos += DAY;
     assertThat(takeoverTime()).isEqualTo(WEEK_AGO);
+  }
+
+  @Test
+  void aNewLeaderContinuesFromALeaderThatADelayedReadingSetBack() {
+    start(THREE, TRUE_TIME);
+    hear(N2, TRUE_TIME - DELAY);
+    assertThat(lead(1)).isEqualTo(TRUE_TIME - DELAY);
+    ClockReading ofFirstLeader = clock.readingForPeer(now(), false);
+
+    start(THREE, TRUE_TIME);
+    hear(N3, TRUE_TIME);
+    assertThat(takeoverTime()).isEqualTo(TRUE_TIME);
+    clock.onReading(N2, ofFirstLeader, nanos);
+    assertThat(queryTime()).isEqualTo(TRUE_TIME - DELAY);
+    assertThat(lead(2)).isEqualTo(TRUE_TIME - DELAY);
+
+    nanos += 30 * SECOND;
+    assertThat(lead(2)).isEqualTo(TRUE_TIME - DELAY + 30 * SECOND / 100);
+  }
+
+  @Test
+  void aLeaderThatIsElectedAgainContinuesFromItsOwnTime() {
+    start(THREE, TRUE_TIME);
+    hear(N2, TRUE_TIME - DELAY);
+    lead(1);
+    assertThat(clock.readingForPeer(now(), false).isFromLeader()).isTrue();
+    hear(N2, TRUE_TIME);
+    assertThat(lead(2)).isEqualTo(TRUE_TIME - DELAY);
+  }
+
+  @Test
+  void aNewLeaderCatchesUpAtOnceIfTheLagIsLargeOrOutdated() {
+    start(THREE, TRUE_TIME);
+    hearLeader(N2, TRUE_TIME, TRUE_TIME - 6 * SECOND);
+    assertThat(takeoverTime()).isEqualTo(TRUE_TIME);
+    hearLeader(N2, TRUE_TIME, TRUE_TIME - DELAY);
+    nanos += 61 * SECOND;
+    assertThat(takeoverTime()).isEqualTo(TRUE_TIME);
+  }
+
+  @Test
+  void aLeaderWithADelayedReadingOrAWrongClockDoesNotSeemToLag() {
+    start(THREE, TRUE_TIME);
+    hear(N3, TRUE_TIME);
+    hearLeader(N2, TRUE_TIME - DELAY, TRUE_TIME - DELAY);
+    assertThat(takeoverTime()).isEqualTo(TRUE_TIME);
+    hearLeader(N2, TRUE_TIME + 3 * SECOND, TRUE_TIME);
+    assertThat(takeoverTime()).isEqualTo(TRUE_TIME);
+  }
+
+  @Test
+  void laterQueriesAndCommandsNeverSeeAnEarlierTimeThanAQuery() {
+    start(THREE, TRUE_TIME);
+    hear(N3, TRUE_TIME);
+    takeoverTime();
+    long before = clock.timeNanos(now(), 0);
+    hearLeader(N2, TRUE_TIME, TRUE_TIME - DELAY);
+    nanos += SECOND;
+    assertThat(clock.timeNanos(now(), 0)).isEqualTo(before);
+    assertThat(lead(2) + nanos).isEqualTo(before);
   }
 
   @Test

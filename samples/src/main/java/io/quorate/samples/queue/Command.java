@@ -31,8 +31,8 @@ sealed interface Command {
    */
   record ChangeVisibility(Message.Receipt receipt, long visibilityMillis) implements Command {}
 
-  /** Submitted by a timer when a visibility timeout that began in the given epoch expires. */
-  record Reappear(Message.Receipt receipt, long visibilityMillis, long epoch) implements Command {}
+  /** Submitted by a timer when a visibility timeout expires. */
+  record Reappear(Message.Receipt receipt) implements Command {}
 
   /** Submitted by a timer when a deduplication interval ends. */
   record Forget(String deduplicationId) implements Command {}

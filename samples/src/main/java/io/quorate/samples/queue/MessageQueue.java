@@ -45,11 +45,6 @@ public final class MessageQueue implements StateMachine {
       List<Message> messages, List<Message> deadLetters, SortedMap<String, Long> sent) {}
 
   @Override
-  public int version() {
-    return 2;
-  }
-
-  @Override
   public byte[] apply(byte[] command, ApplyContext context) {
     return Json.write(
         switch (Json.read(command, Command.class)) {
@@ -57,7 +52,7 @@ public final class MessageQueue implements StateMachine {
           case Command.Receive receive -> receive(receive, context);
           case Command.Delete delete -> delete(delete.receipt(), context);
           case Command.ChangeVisibility change -> changeVisibility(change, context);
-          case Command.Reappear reappear -> reappear(reappear, context);
+          case Command.Reappear reappear -> reappear(reappear.receipt());
           case Command.Forget forget -> deduplicationIds.remove(forget.deduplicationId()) != null;
         });
   }
@@ -112,21 +107,16 @@ public final class MessageQueue implements StateMachine {
     context.schedule(
         timer(receipt),
         context.time().plusMillis(millis),
-        Json.write(new Command.Reappear(receipt, millis, context.epoch())));
+        Json.write(new Command.Reappear(receipt)));
   }
 
   private static String timer(Message.Receipt receipt) {
     return "reappear " + receipt.id();
   }
 
-  private boolean reappear(Command.Reappear reappear, ApplyContext context) {
-    Message message = inFlight(reappear.receipt());
+  private boolean reappear(Message.Receipt receipt) {
+    Message message = inFlight(receipt);
     if (message == null) {
-      return false;
-    }
-    if (context.version() >= 2 && reappear.epoch() != context.epoch()) {
-      // The time can jump ahead when the leader changes, so the consumer may still be working.
-      hide(reappear.receipt(), reappear.visibilityMillis(), context);
       return false;
     }
     if (message.receiveCount() < RECEIVES_MAX) {

@@ -8,7 +8,6 @@ import io.quorate.samples.StateMachineHarness;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -50,31 +49,6 @@ class MessageQueueTest {
     assertThat(delete(second)).isTrue();
     assertThat(attributes().messages()).isZero();
     assertThat(queue.timers()).isEmpty();
-  }
-
-  @Test
-  void aTimeoutFromAnEarlierEpochStartsAgain() {
-    queue.upgrade();
-    send("", "a");
-    Message.Receipt receipt = receive()[0].receipt();
-    queue.advanceTime(TIMEOUT.minusMillis(1));
-
-    queue.apply(new Command.Reappear(receipt, TIMEOUT.toMillis(), /* epoch= */ 0), Boolean.class);
-
-    queue.advanceTime(TIMEOUT.minusMillis(1));
-    assertThat(receive()).isEmpty();
-    queue.advanceTime(Duration.ofMillis(1));
-    assertThat(bodies()).containsExactly("a");
-  }
-
-  @Test
-  void aTimerOfVersion1StillEndsItsTimeout() {
-    send("", "a");
-    Message.Receipt receipt = receive()[0].receipt();
-
-    queue.apply(Map.of("do", "reappear", "receipt", receipt), Boolean.class);
-
-    assertThat(bodies()).containsExactly("a");
   }
 
   @Test

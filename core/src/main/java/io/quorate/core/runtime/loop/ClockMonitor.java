@@ -44,7 +44,7 @@ public final class ClockMonitor {
    * @param turn the same reading with consensus time
    */
   void check(Now read, Now turn, RoleChange role) {
-    lagging = role.role() == Role.LEADER && time.lagNanos(turn) > DIFFERENCE_MAX_NANOS;
+    lagging = role.role() == Role.LEADER && time.lagNanos(turn) > ConsensusClock.LAG_MAX_NANOS;
     if (role.leader() == null) {
       return; // After a restart, consensus time is that of the last entry until peers connect.
     }
