@@ -35,7 +35,7 @@ public interface ApplyContext {
    *
    * <p>It stays close to accurate wall clocks, and advances within one percent of real time even if
    * they are adjusted. It may jump forward when the {@link #epoch} changes, normally by at most a
-   * second, if the new leader's clock is ahead of the old one's.
+   * second, because the new leader's time can be ahead of the old one's.
    */
   long timeNanos();
 

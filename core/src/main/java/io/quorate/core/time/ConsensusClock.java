@@ -41,12 +41,16 @@ public final class ConsensusClock {
   private final Voters voters;
   private final long toleranceNanos;
   private final PeerClocks peers = new PeerClocks();
+  private final SlewingClock time;
 
   /** The wall clock without its jumps since the start. */
   private final SlewingClock steadyWall;
 
-  /** On a replica that does not lead, this is ahead of consensus time by the leader's lag. */
-  private SlewingClock time;
+  /**
+   * How far the last leader is behind {@link #time}, or 0 on a leader. Delayed readings can cause a
+   * lag even if all clocks are right, and catching up at once would shorten the running timers.
+   */
+  private long leaderLagNanos;
 
   /** The time that {@link #time} approaches, as an offset from the monotonic clock. */
   private OptionalLong targetOffset = OptionalLong.empty();
@@ -57,7 +61,7 @@ public final class ConsensusClock {
   private boolean isSet;
   private boolean hasOtherVoters;
   private boolean agreed;
-  private boolean leading;
+  private volatile boolean leading;
   private long ledEpoch = -1;
 
   /** Later queries and commands must not see an earlier time. */
@@ -94,7 +98,7 @@ public final class ConsensusClock {
    * @param minNanos the consensus time of the applied state
    */
   public synchronized long timeNanos(Now reading, long minNanos) {
-    long timeNanos = withLeaderLag(advance(reading, minNanos), minNanos, reading.monotonicNanos());
+    long timeNanos = withLeaderLag(advance(reading, minNanos), minNanos);
     if (!isSet) {
       return reading.wallNanos();
     }
@@ -138,7 +142,8 @@ public final class ConsensusClock {
       } else if (targetOffset.isPresent()) {
         timeNanos = advanceTo(targetOffset.getAsLong() + nowNanos);
       }
-      timeNanos = withLeaderLag(timeNanos, minNanos, nowNanos);
+      leaderLagNanos = peers.leaderLagNanos(timeNanos, nowNanos);
+      timeNanos = withLeaderLag(timeNanos, minNanos);
     }
     return timeNanos == reading.wallNanos() ? reading : new Now(nowNanos, timeNanos);
   }
@@ -148,9 +153,16 @@ public final class ConsensusClock {
     leading = role.role() == Role.LEADER;
     if (leading && role.epoch() != ledEpoch) {
       ledEpoch = role.epoch();
-      time = new SlewingClock(turn.wallNanos(), turn.monotonicNanos());
+      time.setBack(leaderLagNanos);
+      leaderLagNanos = 0;
+      time.advanceTo(turn.wallNanos());
       isSet = true;
     }
+  }
+
+  /** Returns true if the readings for peers contain consensus time. */
+  public boolean isLeading() {
+    return leading;
   }
 
   /** Returns false if there are several clocks, and no majority of them is known to agree. */
@@ -176,14 +188,8 @@ public final class ConsensusClock {
     return advanceTo(Math.max(minNanos, lastQueryNanos));
   }
 
-  /**
-   * Subtracts the lag of the last leader, which delayed readings can cause even if all clocks are
-   * right. Catching up at once would shorten the timers that this leader has started.
-   */
-  private long withLeaderLag(long timeNanos, long minNanos, long nowNanos) {
-    long lagNanos = peers.leaderLagNanos(timeNanos, nowNanos);
-    long floorNanos = Math.max(minNanos, lastQueryNanos);
-    return lagNanos > LAG_MAX_NANOS ? timeNanos : Math.max(floorNanos, timeNanos - lagNanos);
+  private long withLeaderLag(long timeNanos, long minNanos) {
+    return Math.max(timeNanos - leaderLagNanos, Math.max(minNanos, lastQueryNanos));
   }
 
   private long advanceTo(long minNanos) {

@@ -71,14 +71,18 @@ final class PeerClocks {
   }
 
   /**
-   * Returns how far the last leader's time is behind {@code timeNanos}, or 0 if that is unknown. A
-   * delayed reading exaggerates the lag, so it is limited to the lag behind the leader's own clock.
+   * Returns how far the last leader's time is behind {@code timeNanos}, or 0 if that is unknown or
+   * too far. A delayed reading exaggerates the lag, so it is limited to the lag behind the leader's
+   * own clock.
    */
   long leaderLagNanos(long timeNanos, long nowNanos) {
     if (lastLeader == null || lastLeader.isExpired(nowNanos)) {
       return 0;
     }
     long behindOwnClock = lastLeader.reading.wallNanos() - lastLeader.reading.consensusNanos();
+    if (behindOwnClock > ConsensusClock.LAG_MAX_NANOS) {
+      return 0;
+    }
     return Math.max(0, Math.min(timeNanos - lastLeader.consensusTime(nowNanos), behindOwnClock));
   }
 }

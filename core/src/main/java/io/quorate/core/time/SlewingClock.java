@@ -7,7 +7,7 @@ package io.quorate.core.time;
  * of the elapsed time. It converges on a correct reference, and measures intervals to within 1%
  * even if the reference jumps by years.
  *
- * <p>The time never decreases. Not thread-safe.
+ * <p>The time decreases only through {@link #setBack}. Not thread-safe.
  */
 public final class SlewingClock {
   private static final long SLEW_DIVISOR = 100;
@@ -39,6 +39,10 @@ public final class SlewingClock {
     readNanos += passed;
     timeNanos += passed;
     return passed;
+  }
+
+  void setBack(long nanos) {
+    timeNanos -= nanos;
   }
 
   long timeNanos() {

@@ -134,6 +134,7 @@ final class ConsensusClockTest {
     hear(N3, TRUE_TIME);
     assertThat(takeoverTime()).isEqualTo(TRUE_TIME);
     clock.onReading(N2, ofFirstLeader, nanos);
+    assertThat(takeoverTime()).isEqualTo(TRUE_TIME - DELAY);
     assertThat(queryTime()).isEqualTo(TRUE_TIME - DELAY);
     assertThat(lead(2)).isEqualTo(TRUE_TIME - DELAY);
 
@@ -169,6 +170,21 @@ final class ConsensusClockTest {
     assertThat(takeoverTime()).isEqualTo(TRUE_TIME);
     hearLeader(N2, TRUE_TIME + 3 * SECOND, TRUE_TIME);
     assertThat(takeoverTime()).isEqualTo(TRUE_TIME);
+    hearLeader(N2, TRUE_TIME + DAY - DELAY, TRUE_TIME - DELAY);
+    assertThat(takeoverTime()).isEqualTo(TRUE_TIME);
+  }
+
+  @Test
+  void aTakeoverTurnThatStartsLateDoesNotCountItsDelayTwice() {
+    start(THREE, TRUE_TIME);
+    hear(N2, TRUE_TIME);
+    takeoverTime();
+    Now readByLoop = now();
+    nanos += SECOND;
+    queryTime();
+    var leader = new RoleChange(Role.LEADER, 1, N1, "");
+    clock.endTurn(clock.beginTurn(readByLoop, 0, leader), leader);
+    assertThat(queryTime()).isEqualTo(TRUE_TIME);
   }
 
   @Test
@@ -178,6 +194,7 @@ final class ConsensusClockTest {
     takeoverTime();
     long before = clock.timeNanos(now(), 0);
     hearLeader(N2, TRUE_TIME, TRUE_TIME - DELAY);
+    takeoverTime();
     nanos += SECOND;
     assertThat(clock.timeNanos(now(), 0)).isEqualTo(before);
     assertThat(lead(2) + nanos).isEqualTo(before);

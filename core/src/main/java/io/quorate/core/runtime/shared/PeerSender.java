@@ -7,6 +7,7 @@ import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.core.time.ClockReading;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ public final class PeerSender {
   private final List<Long> readingDueNanos = new ArrayList<>();
   private final List<NodeId> peers = new ArrayList<>();
   private final List<@Nullable List<ProtocolMessage>> pending = new ArrayList<>();
+  private boolean wasLeading;
 
   public PeerSender(SharedState shared) {
     this.shared = shared;
@@ -50,6 +52,12 @@ public final class PeerSender {
   }
 
   public void flush() {
+    boolean leading = shared.time.isLeading();
+    if (leading && !wasLeading) {
+      // A successor must know this leader's time, even if it takes over within a second.
+      Collections.fill(readingDueNanos, Long.MIN_VALUE);
+    }
+    wasLeading = leading;
     for (int peer = 0; peer < pending.size(); peer++) {
       List<ProtocolMessage> messages = pending.get(peer);
       if (messages != null) {

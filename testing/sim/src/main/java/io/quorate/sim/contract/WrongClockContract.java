@@ -163,6 +163,37 @@ public interface WrongClockContract {
     s.check();
   }
 
+  /** The lag comes from an outage after which the first clocks disagree. */
+  @Test
+  default void aSmallLagShortensNoTimerWhenTheLeaderChanges() {
+    Duration lag = Duration.ofSeconds(4);
+    Scenario s = Scenario.of(withDefaults()).effects(EffectOptions.DEFAULT).start();
+    s.puts(1, 1, 0);
+    s.cluster().nodes().forEach(s::crash);
+    s.cluster().stepClocks(lag.toNanos());
+    s.node(1).clock().step(TWO_DAYS.toNanos());
+    s.restart(s.node(1));
+    if (s.cluster().bucket() == null) {
+      s.restart(s.node(2));
+    }
+    s.puts(1, 1, 0);
+    s.node(1).clock().step(-TWO_DAYS.toNanos());
+    s.cluster().nodes().stream().filter(node -> !node.isUp()).forEach(s::restart);
+    s.run(Duration.ofSeconds(3));
+
+    s.await(s.client(1).schedule(1, Duration.ofSeconds(10)));
+    long startNanos = s.world().now();
+    lead(s, s.follower(1));
+    s.puts(1, 1, 0);
+    s.crash(s.leader()); // It has led for less than the interval between two clock readings.
+    s.until(() -> s.count("timer.fired") == 1, ELECTION_TIME, "the timer fires");
+    assertThat(Duration.ofNanos(s.world().now() - startNanos))
+        .isBetween(Duration.ofMillis(9_800), Duration.ofMillis(10_500));
+
+    s.run(lag.multipliedBy(100));
+    assertTime(s, lag);
+  }
+
   @Test
   default void correctClocksAreNeverReportedAndCauseNoTransfer() {
     Scenario s = Scenario.of(withDefaults()).nodes(5).startCold();
