@@ -183,9 +183,19 @@ public interface WrongClockContract {
 
     s.await(s.client(1).schedule(1, Duration.ofSeconds(10)));
     long startNanos = s.world().now();
-    lead(s, s.follower(1));
+    SimNode second = s.follower(1);
+    SimNode third = s.follower(2);
+    // The third leader hears of the lag only from the second, which leads for less than a second.
+    s.crash(third);
+    s.cut(s.leader(), third);
+    s.restart(third);
+    s.run(Duration.ofSeconds(1));
+    lead(s, second);
     s.puts(1, 1, 0);
-    s.crash(s.leader()); // It has led for less than the interval between two clock readings.
+    lead(s, third);
+    s.heal();
+    s.puts(1, 1, 0);
+    s.crash(third);
     s.until(() -> s.count("timer.fired") == 1, ELECTION_TIME, "the timer fires");
     assertThat(Duration.ofNanos(s.world().now() - startNanos))
         .isBetween(Duration.ofMillis(9_800), Duration.ofMillis(10_500));
