@@ -22,7 +22,10 @@ final class GroupHealthCheck {
   private static final Duration LEADER_LOSS_WINDOW = Duration.ofMinutes(10);
   private static final int LEADERS_LOST_MAX = 2;
   private static final long CLOCK_MILLIS_MAX = 500;
-  private static final long CONSENSUS_TIME_MILLIS_MAX = 1_000;
+  private static final long CONSENSUS_AHEAD_MILLIS_MAX = 1_000;
+
+  /** A smaller lag occurs with correct clocks, and ends by itself. */
+  private static final long CONSENSUS_BEHIND_MILLIS_MAX = 5_000;
 
   /**
    * The time after startup during which late heartbeats are not reported as a problem, because they
@@ -225,7 +228,8 @@ final class GroupHealthCheck {
       return;
     }
     Long consensus = sample.counter("consensus_time_ahead_ms");
-    if (consensus != null && Math.abs(consensus) > CONSENSUS_TIME_MILLIS_MAX) {
+    if (consensus != null
+        && (consensus > CONSENSUS_AHEAD_MILLIS_MAX || -consensus > CONSENSUS_BEHIND_MILLIS_MAX)) {
       String amount = FormatUtils.formatDuration(Duration.ofMillis(Math.abs(consensus)));
       String side = consensus > 0 ? " behind" : " ahead of";
       addFinding(node, "clock", false, amount + side + " consensus time");

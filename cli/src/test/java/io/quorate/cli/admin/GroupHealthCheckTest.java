@@ -91,6 +91,14 @@ class GroupHealthCheckTest {
   }
 
   @Test
+  void onlyALargeLagOfConsensusTimeFails() {
+    counters.put("consensus_time_ahead_ms", -4_000L);
+    assertThat(findings("raft")).allMatch(each -> each.result() == CheckResult.OK);
+    counters.put("consensus_time_ahead_ms", -6_000L);
+    assertOnlyBad(findings("raft"), "clock", "ahead of consensus time");
+  }
+
+  @Test
   void healthyGroupPasses() {
     assertThat(findings("raft"))
         .allMatch(each -> each.result() == CheckResult.OK)

@@ -153,6 +153,7 @@ public final class ConsensusClock {
     leading = role.role() == Role.LEADER;
     if (leading && role.epoch() != ledEpoch) {
       ledEpoch = role.epoch();
+      steadyWall.advanceTo(time.timeNanos()); // The lag must not lower this replica's vote.
       time.setBack(leaderLagNanos);
       leaderLagNanos = 0;
       time.advanceTo(turn.wallNanos());

@@ -143,6 +143,16 @@ final class ConsensusClockTest {
   }
 
   @Test
+  void anInheritedLagDoesNotLowerTheVoteOfAClockThatWasCorrected() {
+    start(THREE, TRUE_TIME - DAY);
+    wallOffset = TRUE_TIME;
+    hear(N3, TRUE_TIME);
+    hearLeader(N2, TRUE_TIME, TRUE_TIME - DELAY);
+    assertThat(lead(2)).isEqualTo(TRUE_TIME - DELAY);
+    assertThat(clock.readingForPeer(now(), false).wallNanos()).isEqualTo(TRUE_TIME);
+  }
+
+  @Test
   void aLeaderThatIsElectedAgainContinuesFromItsOwnTime() {
     start(THREE, TRUE_TIME);
     hear(N2, TRUE_TIME - DELAY);

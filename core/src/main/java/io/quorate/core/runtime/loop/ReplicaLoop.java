@@ -187,7 +187,6 @@ public final class ReplicaLoop implements Actor {
     Now steady = shared.time.beginTurn(read, shared.progress.timeFloorNanos(), out.role());
     clocks.check(read, steady, out.role());
     dueNanos = Math.max(turnAt(steady, lateNanos), nowNanos);
-    shared.time.endTurn(steady, out.role());
     return dueNanos;
   }
 
@@ -237,6 +236,7 @@ public final class ReplicaLoop implements Actor {
     boolean needsIdentity = maintenance.needsIdentity(out.role());
     maintenance.afterProposals(now, lateNanos, out.role());
     due = Math.min(due, balancer.turn(core, out.role(), now.monotonicNanos()));
+    shared.time.endTurn(now, out.role()); // A new leader's first messages carry its time.
     out.flush(core.log());
     core.endTurn(now.monotonicNanos());
     boolean leads = out.role().role() == Role.LEADER;
