@@ -151,7 +151,7 @@ final class StopReasonsTest {
   @Tag("full")
   @Test
   void joiningReplicaReportsThatItsNameIsInUse() {
-    try (LocalCluster group = counters(2).startAll()) {
+    try (LocalCluster group = counters(3).startAll()) {
       awaitServing(group);
       group.wipe("n2");
 
