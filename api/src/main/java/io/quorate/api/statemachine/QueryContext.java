@@ -18,7 +18,8 @@ public interface QueryContext {
    * query can detect expiry in an idle group.
    *
    * <p>Later queries on this replica, and commands that it later logs as the leader, never see an
-   * earlier time. Other replicas may be a few milliseconds ahead or behind.
+   * earlier time. Other replicas may be a few milliseconds ahead or behind. If this replica learns
+   * that it is ahead of the leader, its time pauses for up to five seconds.
    */
   long timeNanos();
 
